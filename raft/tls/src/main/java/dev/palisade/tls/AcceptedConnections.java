@@ -70,7 +70,7 @@ final class AcceptedConnections {
       return true; // A token or a password identifies this client.
     }
     try {
-      current.get().authorities().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+      current.get().authorities().checkClient(chain, chain[0].getPublicKey().getAlgorithm());
       return true;
     } catch (CertificateException untrusted) {
       return false;

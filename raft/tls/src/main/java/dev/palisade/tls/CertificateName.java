@@ -85,6 +85,16 @@ public record CertificateName(long clusterId, Kind kind, String name) {
             : new CertificateName(clusterId, Kind.CLIENT, matcher.group(3)));
   }
 
+  /**
+   * As {@link #of}, but it finds no fault with the names of a certificate if none has this form.
+   */
+  public static Optional<CertificateName> ifClaimed(X509Certificate certificate)
+      throws CertificateException {
+    return HolderNames.uris(certificate).stream().anyMatch(FORM.asMatchPredicate())
+        ? of(certificate)
+        : Optional.empty();
+  }
+
   private static List<String> spiffeIds(X509Certificate certificate) throws CertificateException {
     Collection<List<?>> names = certificate.getSubjectAlternativeNames();
     List<String> ids = new ArrayList<>();

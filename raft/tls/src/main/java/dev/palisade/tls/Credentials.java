@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys the program's own, then the one for dialling if that is another; empty for a client
  *     without a certificate
- * @param authorities accepts what the authorities have signed; knows nothing of names
+ * @param authorities accepts what the authorities may vouch for
  * @param revoked the lists of revoked certificates
- * @param dropsExpired whether a CA stops to count when it expires; the JDK ignores its dates
+ * @param dropsExpired whether a CA counts only while it is valid; the JDK ignores its dates
  */
 record Credentials(
     List<CertifiedKey> keys,
-    X509ExtendedTrustManager authorities,
+    Authorities authorities,
     List<RevocationList> revoked,
     boolean dropsExpired) {
 
@@ -43,7 +43,8 @@ record Credentials(
    *
    * @throws IOException if something is wrong with them; the message says what
    */
-  static Credentials of(TlsFiles files, TlsFiles.Contents contents) throws IOException {
+  static Credentials of(TlsFiles files, TlsFiles.Contents contents, TlsRules rules)
+      throws IOException {
     try {
       List<CertifiedKey> keys = new ArrayList<>();
       for (TlsFiles.Pair pair :
@@ -60,7 +61,8 @@ record Credentials(
         verify(keys.get(0).chain(), anchors);
       }
       boolean isByPath = files.folder() == null && files.authorities() != null;
-      return new Credentials(List.copyOf(keys), trusting(anchors), List.of(), isByPath)
+      Authorities authorities = new Authorities(trusting(anchors), rules.acceptsAsEtcd());
+      return new Credentials(List.copyOf(keys), authorities, List.of(), isByPath)
           .alsoRefusing(files, contents);
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
@@ -68,26 +70,32 @@ record Credentials(
   }
 
   static Credentials selfSigned(CertifiedKey key) {
-    return new Credentials(List.of(key), trusting(key.chain()), List.of(), false);
+    return new Credentials(
+        List.of(key), new Authorities(trusting(key.chain()), false), List.of(), false);
   }
 
   /** These credentials, which also trust the own certificate and the CAs in its file. */
   Credentials alsoTrustingItself() {
-    return new Credentials(keys, trusting(both(own().chain(), trusted())), revoked, dropsExpired);
+    return new Credentials(
+        keys, authoritiesOf(both(own().chain(), trusted())), revoked, dropsExpired);
   }
 
   /** The authorities for a handshake at this time. */
-  X509ExtendedTrustManager authoritiesAt(Instant now) throws CertificateException {
+  Authorities authoritiesAt(Instant now) throws CertificateException {
     if (!dropsExpired) {
       return authorities;
     }
     List<X509Certificate> all = trusted();
     List<X509Certificate> valid =
-        all.stream().filter(each -> !now.isAfter(each.getNotAfter().toInstant())).toList();
+        all.stream().filter(each -> CertificatePath.isValidAt(each, now)).toList();
     if (valid.isEmpty()) {
-      throw new CertificateException("every trusted CA has expired");
+      throw new CertificateException("every trusted CA has expired, or is not valid yet");
     }
-    return valid.size() == all.size() ? authorities : trusting(valid);
+    return valid.size() == all.size() ? authorities : authoritiesOf(valid);
+  }
+
+  private Authorities authoritiesOf(List<X509Certificate> anchors) {
+    return new Authorities(trusting(anchors), authorities.acceptsAsEtcd());
   }
 
   CertifiedKey own() {
@@ -104,7 +112,7 @@ record Credentials(
   }
 
   private List<X509Certificate> trusted() {
-    return Arrays.asList(authorities.getAcceptedIssuers());
+    return authorities.trusted();
   }
 
   /** Of the own certificate and those of the CAs above it, the one that expires first. */
@@ -146,28 +154,16 @@ record Credentials(
    */
   private List<X509Certificate> withAuthorities(List<X509Certificate> shown) {
     List<X509Certificate> all = new ArrayList<>(shown);
-    X509Certificate[] trusted = authorities.getAcceptedIssuers();
+    List<X509Certificate> trusted = trusted();
     for (int i = 0; i < all.size(); i++) {
       X509Certificate issued = all.get(i);
-      Arrays.stream(trusted)
-          .filter(each -> hasIssued(each, issued))
+      trusted.stream()
+          .filter(each -> CertificatePath.hasIssued(each, issued))
           .max(Comparator.comparing(X509Certificate::getNotAfter))
           .filter(each -> !all.contains(each))
           .ifPresent(all::add);
     }
     return all;
-  }
-
-  private static boolean hasIssued(X509Certificate authority, X509Certificate issued) {
-    if (!authority.getSubjectX500Principal().equals(issued.getIssuerX500Principal())) {
-      return false;
-    }
-    try {
-      issued.verify(authority.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
   }
 
   private static <T> List<T> both(List<T> first, List<T> second) {

@@ -2,7 +2,10 @@ package dev.palisade.tls;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** Adds and removes the tag and the length of one ASN.1 value (ITU-T X.690). */
 final class DerValue {
@@ -31,7 +34,7 @@ final class DerValue {
    * @throws IllegalArgumentException if they end before it does
    */
   static byte[] content(byte[] der) {
-    int lengthBytes = der.length >= 2 && der[1] < 0 ? der[1] & ~LONG_FORM & 0xFF : 0;
+    int lengthBytes = lengthBytes(der);
     int from = 2 + lengthBytes;
     if (from <= der.length && lengthBytes < Integer.BYTES) {
       int length = lengthBytes == 0 ? der[1] : new BigInteger(1, der, 2, lengthBytes).intValue();
@@ -40,5 +43,27 @@ final class DerValue {
       }
     }
     throw new IllegalArgumentException("a value in DER is cut off");
+  }
+
+  /** The values in a sequence, each with its tag and length. Throws as {@link #content} does. */
+  static List<byte[]> parts(byte[] der) {
+    List<byte[]> parts = new ArrayList<>();
+    byte[] rest = content(der);
+    while (rest.length > 0) {
+      int end = 2 + lengthBytes(rest) + content(rest).length;
+      parts.add(Arrays.copyOf(rest, end));
+      rest = Arrays.copyOfRange(rest, end, rest.length);
+    }
+    return parts;
+  }
+
+  /** The parts of an extension that is a sequence; none if the certificate lacks it. */
+  static List<byte[]> partsOf(X509Certificate certificate, String extension) {
+    byte[] value = certificate.getExtensionValue(extension);
+    return value == null ? List.of() : parts(content(value));
+  }
+
+  private static int lengthBytes(byte[] der) {
+    return der.length >= 2 && der[1] < 0 ? der[1] & ~LONG_FORM & 0xFF : 0;
   }
 }

@@ -1,6 +1,7 @@
 package dev.palisade.tls;
 
 import io.netty.util.NetUtil;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -15,6 +16,9 @@ import javax.security.auth.x500.X500Principal;
 
 /** The common name and the hosts in a certificate. */
 public final class HolderNames {
+  static final String ALTERNATIVE_NAMES = "2.5.29.17";
+  static final byte URI_TAG = (byte) 0x86;
+
   /** Types of subject alternative names. */
   private static final int DNS_NAME = 2;
 
@@ -60,6 +64,18 @@ public final class HolderNames {
             && commonName(certificate.getSubjectX500Principal())
                 .filter(name -> matches(name, host))
                 .isPresent());
+  }
+
+  /** Also those that the JDK takes for malformed, such as one without a scheme. */
+  static List<String> uris(X509Certificate certificate) throws CertificateParsingException {
+    try {
+      return DerValue.partsOf(certificate, ALTERNATIVE_NAMES).stream()
+          .filter(name -> name[0] == URI_TAG)
+          .map(name -> new String(DerValue.content(name), StandardCharsets.US_ASCII))
+          .toList();
+    } catch (IllegalArgumentException e) {
+      throw new CertificateParsingException("invalid alternative names: " + e.getMessage(), e);
+    }
   }
 
   static boolean hasHosts(X509Certificate certificate) {

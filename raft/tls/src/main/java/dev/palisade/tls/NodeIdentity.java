@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeIdentity(
     CertificateName name, @Nullable String clientHost, @Nullable String peerHost) {
-  /** The extended usages "server" and "any". */
-  private static final List<String> FOR_SERVERS = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
   /** In TLS 1.3, a cipher suite names no kind of key. */
   private static final String ANY_KEY = "UNKNOWN";
@@ -62,7 +60,7 @@ public record NodeIdentity(
     }
     if (peerHost != null && rules.peerIdentity() != PeerIdentity.NONE) {
       try {
-        credentials.authorities().checkClientTrusted(credentials.dialling().shown(), ANY_KEY);
+        credentials.authorities().checkClient(credentials.dialling().shown(), ANY_KEY);
       } catch (CertificateException e) {
         flaws.add(
             new Flaw(
@@ -85,13 +83,10 @@ public record NodeIdentity(
   /** Peers trust the CAs that this node trusts. Clients may trust others. */
   private void checkAsServer(Credentials credentials) throws CertificateException {
     if (peerHost != null) {
-      credentials.authorities().checkServerTrusted(credentials.own().shown(), ANY_KEY);
+      credentials.authorities().checkServer(credentials.own().shown(), ANY_KEY);
       return;
     }
-    List<String> usages = credentials.own().certificate().getExtendedKeyUsage();
-    if (usages != null && usages.stream().noneMatch(FOR_SERVERS::contains)) {
-      throw new CertificateException("its extended key usage lacks serverAuth");
-    }
+    Usage.SERVER.requireOf(credentials.own().certificate());
   }
 
   private Optional<String> lackedName(Credentials credentials, TlsRules rules, String host)

@@ -109,7 +109,7 @@ public final class Tls implements AutoCloseable {
     TlsFiles.Contents contents = files.read();
     while (true) {
       try {
-        return new Tls(files, rules, contents, Credentials.of(files, contents), node);
+        return new Tls(files, rules, contents, Credentials.of(files, contents, rules), node);
       } catch (IOException e) {
         // Files are replaced one by one, so they may fit together a moment later.
         TlsFiles.Contents later = readAfterAMoment(files);
@@ -137,8 +137,7 @@ public final class Tls implements AutoCloseable {
 
   /** The same with any files. Those by path may be of a cluster that speaks only TLS 1.2. */
   public static Tls openForClient(TlsFiles files) throws IOException {
-    return open(
-        files, files.folder() == null ? TlsRules.of(Protocols.BOTH) : TlsRules.STRICT, null);
+    return open(files, TlsRules.ofClient(files), null);
   }
 
   /**
@@ -341,7 +340,10 @@ public final class Tls implements AutoCloseable {
   private Trust.Rule ofCluster(long clusterId) {
     return certificate -> {
       rules.clients().check(certificate);
-      Optional<CertificateName> name = CertificateName.of(certificate);
+      Optional<CertificateName> name =
+          rules.acceptsAsEtcd()
+              ? CertificateName.ifClaimed(certificate)
+              : CertificateName.of(certificate);
       if (name.isPresent() && name.get().clusterId() != clusterId) {
         throw new CertificateException(
             name.get() + " belongs to another cluster than this one, " + clusterId);
@@ -438,7 +440,7 @@ public final class Tls implements AutoCloseable {
 
   private void change(TlsFiles.Contents contents, Instant now) {
     try {
-      Credentials changed = Credentials.of(files, contents);
+      Credentials changed = Credentials.of(files, contents, rules);
       List<Flaw> changedFlaws = flawsOf(changed);
       requireNoWorse(changed, changedFlaws, now);
       use(changed);

@@ -4,9 +4,17 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** What a program demands of the other side, beyond a valid certificate of its CAs. */
+/**
+ * What a program demands of the other side, beyond a valid certificate of its CAs.
+ *
+ * @param acceptsAsEtcd whether a certificate is also valid if etcd accepts it and the JDK does not
+ */
 public record TlsRules(
-    Protocols protocols, PeerIdentity peerIdentity, Allowed peers, Allowed clients) {
+    Protocols protocols,
+    PeerIdentity peerIdentity,
+    Allowed peers,
+    Allowed clients,
+    boolean acceptsAsEtcd) {
   /** The default. */
   public static final TlsRules STRICT = of(Protocols.NEWEST);
 
@@ -40,6 +48,23 @@ public record TlsRules(
         throw new CertificateException("it has none of the allowed hosts, " + hosts);
       }
     }
+  }
+
+  /** Rules that accept no certificate which the JDK refuses. */
+  public TlsRules(Protocols protocols, PeerIdentity peerIdentity, Allowed peers, Allowed clients) {
+    this(protocols, peerIdentity, peers, clients, false);
+  }
+
+  /** Files by path may be those of a cluster that has replaced etcd. */
+  static TlsRules ofClient(TlsFiles files) {
+    return files.folder() != null
+        ? STRICT
+        : new TlsRules(
+            Protocols.BOTH,
+            PeerIdentity.URI,
+            Allowed.ALL,
+            Allowed.ALL,
+            files.authorities() != null);
   }
 
   static TlsRules of(Protocols protocols) {

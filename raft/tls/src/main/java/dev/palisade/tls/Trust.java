@@ -41,9 +41,9 @@ final class Trust extends X509ExtendedTrustManager {
     UNCHECKED
   }
 
-  /** One of the checks of the JDK. */
+  /** One of the checks of {@link Authorities}. */
   private interface Check {
-    void run(X509ExtendedTrustManager authorities) throws CertificateException;
+    void run(Authorities authorities) throws CertificateException;
   }
 
   private final Supplier<Credentials> current;
@@ -58,7 +58,7 @@ final class Trust extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    check(chain, authorities -> authorities.checkClientTrusted(chain, type));
+    check(chain, authorities -> authorities.checkClient(chain, type));
   }
 
   @Override
@@ -79,7 +79,7 @@ final class Trust extends X509ExtendedTrustManager {
     if (serverNames == ServerNames.HOST) {
       throw new CertificateException("the host name is unknown");
     }
-    check(chain, authorities -> authorities.checkServerTrusted(chain, type));
+    check(chain, authorities -> authorities.checkServer(chain, type));
   }
 
   @Override
@@ -98,19 +98,12 @@ final class Trust extends X509ExtendedTrustManager {
       checkServerTrusted(chain, type);
       return;
     }
-    check(
-        chain,
-        authorities -> {
-          if (!"HTTPS".equals(engine.getSSLParameters().getEndpointIdentificationAlgorithm())) {
-            throw new CertificateException("the connection does not check the host name");
-          }
-          authorities.checkServerTrusted(chain, type, engine);
-        });
+    check(chain, authorities -> authorities.checkServer(chain, type, engine));
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return current.get().authorities().getAcceptedIssuers();
+    return current.get().authorities().jdk().getAcceptedIssuers();
   }
 
   private void check(X509Certificate[] chain, Check check) throws CertificateException {

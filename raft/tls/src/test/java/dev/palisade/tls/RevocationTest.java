@@ -124,7 +124,7 @@ class RevocationTest {
 
   private void assertRevoked(X509Certificate certificate) throws IOException {
     TlsFiles files = TlsFiles.ofFolder(node);
-    Credentials ofNode = Credentials.of(files, files.read());
+    Credentials ofNode = Credentials.of(files, files.read(), TlsRules.STRICT);
     assertThatThrownBy(() -> ofNode.requireNotRevoked(new X509Certificate[] {certificate}))
         .hasMessageContaining("was revoked");
   }

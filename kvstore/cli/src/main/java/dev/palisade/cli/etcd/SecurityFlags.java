@@ -49,6 +49,7 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
     if (hasClientTls || hasPeerTls) {
       copy(List.of("cipher-suites", "tls-min-version", "tls-max-version"));
       settings.setDefault(ConfigKey.TLS_MIN_VERSION, "TLS1.2");
+      settings.setDefault(ConfigKey.ETCD_CERTIFICATES, true);
     }
     given.findings().check(this::logins);
   }

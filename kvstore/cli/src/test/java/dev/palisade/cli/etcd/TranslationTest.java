@@ -311,6 +311,7 @@ class TranslationTest {
             "log-level=info",
             "listen-etcd=https://127.0.0.1:1,http://127.0.0.1:3",
             "common-name-is-user=true",
+            "etcd-certificates=true",
             "peer-cert-file=c",
             "peer-key-file=pk",
             "peer-identity=ca",

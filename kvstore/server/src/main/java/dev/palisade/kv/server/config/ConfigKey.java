@@ -95,6 +95,10 @@ public enum ConfigKey {
       Group.ETCD,
       oneOf("palisade", "etcd").byDefault("palisade"),
       "what 'etcdctl snapshot save' gets: 'palisade' for a backup, or 'etcd' for a file that etcd's tools check and restore too"),
+  ETCD_CERTIFICATES(
+      Group.ETCD,
+      flag(false),
+      "true also accepts, on all ports, certificates that etcd accepts and Java refuses, such as those without the key usage digitalSignature"),
   ETCD_QUOTA(
       Group.ETCD,
       flag(false),

@@ -83,7 +83,8 @@ record GivenSecurity(GivenSettings settings) {
             new Allowed(
                 allowed(ConfigKey.PEER_CERT_ALLOWED_CN, checksPeers),
                 allowed(ConfigKey.PEER_CERT_ALLOWED_HOSTNAME, checksPeers)),
-            new Allowed(List.of(), allowed(ConfigKey.CLIENT_CERT_ALLOWED_HOSTNAME, checksClients)));
+            new Allowed(List.of(), allowed(ConfigKey.CLIENT_CERT_ALLOWED_HOSTNAME, checksClients)),
+            settings.isTrue(ConfigKey.ETCD_CERTIFICATES));
     return new SecurityConfig(
         forClients,
         forPeers,

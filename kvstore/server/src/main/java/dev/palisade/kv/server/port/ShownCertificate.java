@@ -31,7 +31,7 @@ public final class ShownCertificate {
     try {
       Certificate[] chain = session.getPeerCertificates();
       if (chain.length > 0 && chain[0] instanceof X509Certificate own) {
-        Optional<CertificateName> name = CertificateName.of(own);
+        Optional<CertificateName> name = CertificateName.ifClaimed(own);
         if (name.isPresent()) {
           boolean isNode = name.get().kind() == CertificateName.Kind.NODE;
           return new Proof.Certificate((isNode ? Policy.NODES : "") + name.get().name());
