@@ -5,6 +5,7 @@ import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.server.Exposure;
 import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.bootstrap.LostParts;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeTls;
@@ -83,8 +84,9 @@ public final class DryRun {
   }
 
   private void checkFolder(ServerConfig config, InitialCluster initial) {
+    EtcdFolder folder = new EtcdFolder(config.data(), flags.walFolder());
+    findings.check(() -> LostParts.requireNone(folder, initial));
     if (initial.forcesNew()) {
-      EtcdFolder folder = new EtcdFolder(config.data(), flags.walFolder());
       findings.attempt(new ForcedCluster(initial, folder)::preview).ifPresent(warnings::add);
     }
     if (Stream.of("member", "log", "bootstrap/identity")

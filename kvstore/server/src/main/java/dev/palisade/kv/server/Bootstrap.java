@@ -6,6 +6,7 @@ import dev.palisade.kv.server.bootstrap.BootstrapException;
 import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.bootstrap.LostParts;
 import dev.palisade.kv.server.bootstrap.NodeFolder;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
@@ -59,6 +60,7 @@ public final class Bootstrap {
       ForcedCluster forced = new ForcedCluster(initial, etcd);
       forced.resume();
       folder.tidy();
+      LostParts.requireNone(etcd, initial);
       if (initial.forcesNew()) {
         try (var _ = MetricsPort.open(config)) {
           forced.run(folder, config);
@@ -67,7 +69,6 @@ public final class Bootstrap {
       if (!folder.hasNode() && etcd.hasData()) {
         takeOver(etcd, folder, initial, config, onSilence);
       } else if (!folder.hasNode()) {
-        requireNoLostNode(etcd, folder, initial);
         try (var _ = MetricsPort.open(config);
             Founder founder = new Founder(folder, initial, config, false)) {
           founder.port().onSilence(onSilence);
@@ -84,18 +85,6 @@ public final class Bootstrap {
     } catch (BootstrapException | TakeoverException e) {
       throw new NodeFailedException(
           "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
-    }
-  }
-
-  /** A node that joins needs no such check, because its peers know whether it has run. */
-  private static void requireNoLostNode(
-      EtcdFolder etcd, NodeFolder folder, InitialCluster initial) {
-    if (!initial.isExisting() && (folder.hasIdentity() || etcd.wasReserved())) {
-      throw new BootstrapException(
-          "a member has run here, but its 'log' and 'state' are missing, so it would serve an empty store. %s, and empty the whole data folder%s"
-              .formatted(
-                  InitialCluster.AFTER_REFUSAL,
-                  etcd.walDir() == null ? "" : " and " + etcd.walDir()));
     }
   }
 

@@ -71,16 +71,10 @@ public final class NodeFolder implements AutoCloseable {
     return Files.exists(log);
   }
 
-  /** After {@link #tidy}, this shows that the folder has or had a node. */
-  public boolean hasIdentity() {
-    return Files.exists(identity);
-  }
-
   /** Removes what a bootstrap has left, whether it has finished or was killed. */
   public void tidy() throws IOException {
     if (hasNode()) {
       requireOwnLog();
-      requireLogFiles();
       DurableFiles.sync(data);
       Files.deleteIfExists(vote);
     } else if (Files.exists(draft.resolve("log"))) {
@@ -88,10 +82,8 @@ public final class NodeFolder implements AutoCloseable {
       DurableFiles.sync(data);
       Files.deleteIfExists(identity);
       DurableFiles.sync(data.resolve("bootstrap"));
-    } else if (Files.exists(state)) {
-      throw new BootstrapException(
-          "it has a state, but its log is missing. " + InitialCluster.AFTER_REFUSAL);
     }
+    LostParts.requireLog(data);
     DurableFiles.delete(draft);
     DurableFiles.sync(data.resolve("bootstrap"));
   }
@@ -180,15 +172,6 @@ public final class NodeFolder implements AutoCloseable {
         && (!Files.isDirectory(log) || LogInspection.identityOf(new ReadOnlyDisk(log)) == null)) {
       throw new BootstrapException(
           "its entry 'log' is not the log of a node, and a node needs that name; move it out of the folder");
-    }
-  }
-
-  /** A new log would begin with the first members, and this node may have been the only one. */
-  private void requireLogFiles() throws IOException {
-    if (RosterFile.isLogLost(new ReadOnlyDisk(log))) {
-      throw new BootstrapException(
-          "it belongs to a member, but the files of its log are missing. "
-              + InitialCluster.AFTER_REFUSAL);
     }
   }
 

@@ -78,7 +78,7 @@ class NodeFolderTest {
           data.resolve("log"),
           Files.createDirectory(data.resolve("bootstrap/draft")).resolve("log"));
       folder.tidy();
-      assertThat(folder.hasIdentity()).isFalse();
+      assertThat(data.resolve("bootstrap/identity")).doesNotExist();
     }
   }
 
