@@ -102,7 +102,7 @@ public final class Bootstrap {
       Takeover takeover = new Takeover(etcd, config.memory().storeSizes());
       try (Founder founder = new Founder(folder, takeover.corrected(initial), config, true)) {
         founder.port().onSilence(onSilence);
-        takeover.run(founder);
+        takeover.run(founder, config.storage());
       }
     }
   }

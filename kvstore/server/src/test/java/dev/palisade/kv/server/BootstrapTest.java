@@ -22,6 +22,7 @@ import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.raft.BootstrapGrpc;
 import dev.palisade.proto.raft.BootstrapRequest;
 import dev.palisade.proto.raft.RunningNode;
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -255,13 +256,16 @@ class BootstrapTest {
                 Founder founder =
                     new Founder(
                         folder, flags(false, this), Bootstrap.provisional(this::settings), true)) {
+              Path built = data().resolve("built");
+              StateBuilder state = StateBuilder.in(built);
+              atRevision41(state);
+              EntryId applied = state.finish(members, Continuation.SAME_EPOCH).lastIncluded();
               founder.found(
                   members,
                   new NodeId(all.indexOf(this) + 1),
-                  "41",
                   false,
-                  BootstrapTest::atRevision41,
-                  Continuation.SAME_EPOCH);
+                  new Founder.State(built, applied, "41"),
+                  () -> {});
             }
             return run(flags(false, this));
           });

@@ -18,6 +18,7 @@ import dev.palisade.proto.etcd.AlarmMember;
 import dev.palisade.proto.etcd.AlarmType;
 import dev.palisade.proto.etcd.log.LoggedRequest;
 import dev.palisade.proto.etcd.takeover.LogEnd;
+import dev.palisade.proto.etcd.takeover.OwnData;
 import dev.palisade.proto.etcd.takeover.StateCopy;
 import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,12 +73,12 @@ public record Conversion(EtcdFolder folder, EtcdLog log, LogEnd end) {
               database, LOG::info, each -> LOG.warn("etcd's data needs attention: {}", each));
       data.begin(state.store());
       if (!end.getRestored()) {
-        replay(database, state.store());
+        replayAll(database, state.store());
       }
       StateSummary summary = data.finish(state.store());
       BackupWriter.save(state, folder.copy(), null);
       boolean isNewEpoch = database.continuation() != Continuation.SAME_EPOCH;
-      return StateCopy.newBuilder()
+      return lastRequests()
           .setSource(end)
           .setBytes(Files.size(folder.copy()))
           .setNewEpoch(isNewEpoch)
@@ -90,6 +92,56 @@ public record Conversion(EtcdFolder folder, EtcdLog log, LogEnd end) {
     } finally {
       DurableFiles.delete(scratch);
     }
+  }
+
+  /**
+   * Digests the data of a member that gets another one's copy. If that data is unreadable, the copy
+   * repairs it.
+   *
+   * @throws StoreException if the disk fails
+   */
+  public OwnData digest(long upTo, StoreSizes sizes) throws IOException {
+    Path scratch = folder.own().resolve("state");
+    DurableFiles.createFolder(folder.own());
+    DurableFiles.delete(scratch);
+    OwnData.Builder own = OwnData.newBuilder().setUpTo(upTo);
+    try (RocksState state = RocksState.open(scratch, sizes, Jobs.withoutNode())) {
+      try (EtcdDatabase database = openDatabase()) {
+        EtcdImport data = new EtcdImport(database, LOG::info, _ -> {});
+        data.begin(state.store());
+        own.setEntry(replayWhileCertain(database, state.store(), upTo));
+        own.setDigest(DataDigests.of(state.store(), data.finish(state.store()).revision()));
+      } catch (IOException | TakeoverException e) {
+        LOG.warn(
+            "etcd's data needs attention: {}",
+            "this member takes the others' data without a comparison, because its own cannot be converted ("
+                + e.getMessage()
+                + ")");
+      }
+    } finally {
+      DurableFiles.delete(scratch);
+    }
+    return own.build();
+  }
+
+  /** Members that stop one by one differ in entries without data, such as those of elections. */
+  private StateCopy.Builder lastRequests() throws IOException {
+    long start = log.snapshot().getIndex();
+    StateCopy.Builder copy =
+        StateCopy.newBuilder()
+            .setLastRequest(Math.max(1, start))
+            .setLastKeylessRequest(Math.max(1, start));
+    log.forEachAfter(
+        start,
+        entry -> {
+          if (EtcdLog.requestOf(entry) instanceof LoggedRequest request) {
+            copy.setLastRequest(entry.getIndex());
+            if (!request.hasPut() && !request.hasDelete() && !request.hasTxn()) {
+              copy.setLastKeylessRequest(entry.getIndex());
+            }
+          }
+        });
+    return copy;
   }
 
   /** etcd may have stopped before it put a leader's snapshot in the place of its database. */
@@ -107,7 +159,7 @@ public record Conversion(EtcdFolder folder, EtcdLog log, LogEnd end) {
     return EtcdDatabase.open(folder.database());
   }
 
-  private void replay(EtcdDatabase database, Store store) throws IOException {
+  private LogReplay beginReplay(EtcdDatabase database, Store store) throws IOException {
     long applied = database.consistentIndex();
     if (applied < log.snapshot().getIndex() || applied > end.getIndex()) {
       throw new TakeoverException(
@@ -116,13 +168,40 @@ public record Conversion(EtcdFolder folder, EtcdLog log, LogEnd end) {
     }
     List<AlarmMember> alarms = new ArrayList<>();
     database.forEach("alarm", (key, _) -> alarms.add(AlarmMember.parseFrom(key)));
-    LOG.info("applying {} entries that are only in etcd's log", end.getIndex() - applied);
+
     KvStateMachine machine = new KvStateMachine(store);
     if (database.users().isEnabled() && !machine.policy().isEnforced()) {
       // The users of a file that Palisade wrote come later, so nothing could judge the entries.
       throw new TakeoverException("etcd was killed right after a restore. " + Steps.SETTLE);
     }
-    LogReplay replay = new LogReplay(machine, database.authRevision(), alarms);
+    return new LogReplay(machine, database.authRevision(), alarms);
+  }
+
+  /** Returns the last entry that is in the data. */
+  private long replayWhileCertain(EtcdDatabase database, Store store, long upTo)
+      throws IOException {
+    LogReplay replay = beginReplay(database, store);
+    long applied = database.consistentIndex();
+    AtomicLong last = new AtomicLong(Math.max(applied, upTo));
+    log.forEachAfter(
+        applied,
+        entry -> {
+          try {
+            if (entry.getIndex() <= last.get()
+                && EtcdLog.requestOf(entry) instanceof LoggedRequest request) {
+              replay.apply(request);
+            }
+          } catch (LogReplay.UncertainException e) {
+            last.set(entry.getIndex() - 1);
+          }
+        });
+    return last.get();
+  }
+
+  private void replayAll(EtcdDatabase database, Store store) throws IOException {
+    LogReplay replay = beginReplay(database, store);
+    long applied = database.consistentIndex();
+    LOG.info("applying {} entries that are only in etcd's log", end.getIndex() - applied);
     log.forEachAfter(
         applied,
         entry -> {

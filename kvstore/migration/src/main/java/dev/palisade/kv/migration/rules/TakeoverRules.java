@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The next step of a member that takes over. The member with the most up-to-date log converts it,
- * the others fetch its copy, all bar etcd from their folders, and then they found the cluster.
+ * the others fetch its copy and compare it with their own data, all build their state, all bar etcd
+ * from their folders, and then they found the cluster.
  *
  * <p>T1: a member holds no copy of a log that is less up-to-date than its own. T2: it decides only
  * when every member of the copy's log holds that copy, and has barred etcd. So that log would win
  * an election with all votes, and has every committed entry (Ongaro 2014, §3.6.1). T3: nobody bars
- * etcd before all hold the copy, so etcd still starts after a refusal.
+ * etcd before all have built their state, so etcd still starts after a refusal or a full disk. T4:
+ * nobody bars etcd if the data of a member contradicts the copy.
  */
 public final class TakeoverRules {
   private static final Comparator<LogEnd> UP_TO_DATE =
@@ -38,12 +40,21 @@ public final class TakeoverRules {
   /** Makes the copy from the member's own data. */
   public record Convert() implements Step {}
 
+  /** Digests the member's own data, with its log applied up to this entry. */
+  public record Digest(long upTo) implements Step {}
+
   public record Fetch(long member, StateCopy copy) implements Step {}
+
+  /** Builds the node's state from the copy, digests it, and checks the room for writes. */
+  public record Build() implements Step {}
 
   /** Bars etcd, and confirms that the member's log is as reported. */
   public record Bar() implements Step {}
 
   public record Decide() implements Step {}
+
+  /** The last step. A member that has not barred etcd and decided does both before it votes. */
+  public record Found() implements Step {}
 
   private TakeoverRules() {}
 
@@ -51,9 +62,8 @@ public final class TakeoverRules {
    * @param others reports of other members of the same cluster, of any age
    */
   public static Step next(TakeoverReport own, Collection<TakeoverReport> others) {
-    if (own.getLog().getRestored()) {
-      // No log has a write, and the founders compare their fingerprints.
-      return !own.hasCopy() ? new Convert() : own.getBarred() ? new Decide() : new Bar();
+    if (!needsReports(own)) {
+      return !own.hasCopy() ? new Convert() : own.getBuilding() ? new Build() : new Found();
     }
     long self = own.getLog().getMember();
     TreeMap<Long, TakeoverReport> heard = new TreeMap<>();
@@ -74,6 +84,10 @@ public final class TakeoverRules {
     if (objection != null) {
       return new Refuse(objection);
     }
+    long shared = sharedEntry(own.getLog(), best);
+    if (best.getMember() != self && !(own.hasOwn() && own.getOwn().getUpTo() == shared)) {
+      return new Digest(shared);
+    }
     if (!donor.getCopy().getSource().equals(best)) {
       return best.getMember() == self
           ? new Convert()
@@ -82,8 +96,26 @@ public final class TakeoverRules {
     if (!own.getCopy().equals(donor.getCopy())) {
       return new Fetch(donor.getLog().getMember(), donor.getCopy());
     }
+    if (own.getBuilding()) {
+      return new Build();
+    }
+    return afterBuilding(own, members);
+  }
+
+  /** The log of a restored member has no write, and founders compare their fingerprints. */
+  public static boolean needsReports(TakeoverReport own) {
+    return !own.getLog().getRestored() && !own.getDecided();
+  }
+
+  private static Step afterBuilding(TakeoverReport own, List<TakeoverReport> members) {
     if (!members.stream().allMatch(each -> each.getCopy().equals(own.getCopy()))) {
-      return new Wait("all members to fetch the converted data"); // Keeps T3.
+      return new Wait("all members to fetch the converted data");
+    }
+    if (members.stream().anyMatch(TakeoverReport::getBuilding)) {
+      return new Wait("all members to build their state"); // Keeps T3.
+    }
+    if (Divergence.among(members) instanceof String difference) {
+      return new Refuse(difference); // Keeps T4.
     }
     if (!own.getBarred()) {
       return new Bar();
@@ -92,6 +124,11 @@ public final class TakeoverRules {
     return members.stream().allMatch(TakeoverReport::getBarred)
         ? new Decide()
         : new Wait("all members to bar etcd from their folders");
+  }
+
+  /** One leader wrote all entries of a term. Of an earlier term, only committed ones are sure. */
+  private static long sharedEntry(LogEnd own, LogEnd best) {
+    return own.getTerm() == best.getTerm() ? own.getIndex() : own.getSampleIndex();
   }
 
   /** A decision stands, also if a removed member turns up with a later, uncommitted entry. */

@@ -2,11 +2,8 @@ package dev.palisade.kv.server.bootstrap;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
-import dev.palisade.kv.backup.recovery.NewNode;
-import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
@@ -30,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +59,19 @@ public final class Founder implements AutoCloseable {
   private static final long RETRY_MILLIS = 500;
   private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final int MOST_WAITING = 256;
+
+  /**
+   * A finished state within the data folder.
+   *
+   * @param fingerprint equal exactly for equal states, and not empty; users see it
+   */
+  public record State(Path folder, EntryId applied, String fingerprint) {}
+
+  /** What a founder does before it takes part. It may run several times. */
+  @FunctionalInterface
+  public interface Commitment {
+    void make() throws IOException;
+  }
 
   private final NodeFolder folder;
   private final InitialCluster initial;
@@ -123,32 +134,27 @@ public final class Founder implements AutoCloseable {
                 ? Newcomer.joining(
                     Objects.requireNonNull(members.addresses().get(self)),
                     members.addresses().values())
-                : founder(new Charter(members, initial.token(), ""), self, false)));
+                : founder(new Charter(members, initial.token(), ""), self, false, () -> {})));
   }
 
   /**
    * Founds a cluster with a state, or enters the one that the other founders have begun. After a
    * kill, call it again with the same members and fingerprint.
    *
-   * @param fingerprint equal exactly for equal states, and not empty; users see it
    * @param needsAll whether to wait for all members, and not only for a majority
+   * @param commitment runs when enough members have the same state, before this one votes or enters
    * @throws BootstrapException if the peers refuse this node
    */
   public void found(
-      Membership members,
-      NodeId self,
-      String fingerprint,
-      boolean needsAll,
-      NewNode.Source source,
-      Continuation continuation)
+      Membership members, NodeId self, boolean needsAll, State state, Commitment commitment)
       throws IOException, InterruptedException {
-    Charter charter = new Charter(members, "", fingerprint);
+    Charter charter = new Charter(members, "", state.fingerprint());
     Invariant.check(charter.hasData(), "a state has a fingerprint");
-    StateBuilder state = folder.draftState();
-    source.fill(state);
-    EntryId applied = state.finish(members, continuation).lastIncluded();
-    LOG.info("founding a cluster with the data '{}'", fingerprint);
-    folder.install(await(founder(charter, self, needsAll)), applied, RANDOM.nextLong());
+    LOG.info("founding a cluster with the data '{}'", state.fingerprint());
+    Identity identity = await(founder(charter, self, needsAll, commitment));
+    commitment.make();
+    folder.draftState(state.folder());
+    folder.install(identity, state.applied(), RANDOM.nextLong());
   }
 
   /** Afterwards the port is free. */
@@ -161,8 +167,20 @@ public final class Founder implements AutoCloseable {
     }
   }
 
-  private Newcomer founder(Charter charter, NodeId self, boolean needsAll) throws IOException {
-    return Newcomer.founding(folder.vote(charter, self), needsAll, RANDOM.nextLong(), folder::save);
+  private Newcomer founder(Charter charter, NodeId self, boolean needsAll, Commitment commitment)
+      throws IOException {
+    return Newcomer.founding(
+        folder.vote(charter, self),
+        needsAll,
+        RANDOM.nextLong(),
+        vote -> {
+          try {
+            commitment.make();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          folder.save(vote);
+        });
   }
 
   private Identity await(Newcomer newcomer) throws IOException, InterruptedException {

@@ -3,7 +3,6 @@ package dev.palisade.kv.server.bootstrap;
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.LastMembership;
-import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -133,8 +132,10 @@ public final class NodeFolder implements AutoCloseable {
     }
   }
 
-  StateBuilder draftState() throws IOException {
-    return StateBuilder.in(draft.resolve("state"));
+  /** Takes a finished state from elsewhere in the data folder. */
+  void draftState(Path built) throws IOException {
+    DurableFiles.createFolder(draft);
+    DurableFiles.rename(built, draft.resolve("state"));
   }
 
   /** Makes this the folder of an empty node. */

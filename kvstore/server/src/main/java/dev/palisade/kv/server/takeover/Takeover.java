@@ -8,10 +8,14 @@ import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.migration.log.EtcdLog;
 import dev.palisade.kv.migration.log.V2DataException;
 import dev.palisade.kv.migration.rules.TakeoverRules;
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StoreSizes;
+import dev.palisade.kv.server.bootstrap.BootstrapException;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
-import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.server.config.StorageSettings;
+import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.proto.etcd.takeover.DataDigest;
 import dev.palisade.proto.etcd.takeover.FormerMember;
 import dev.palisade.proto.etcd.takeover.LogEnd;
 import dev.palisade.proto.etcd.takeover.StateCopy;
@@ -23,14 +27,17 @@ import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,14 +55,19 @@ public final class Takeover {
   private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** After a difference, the others need this member's report to name it too. */
+  private static final long LINGER_MILLIS = 5_000;
+
   private final EtcdFolder folder;
   private final StoreSizes sizes;
   private final Stamp database;
   private final EtcdLog log;
   private final LogEnd end;
   private volatile TakeoverReport report;
+  private @Nullable StateDraft draft;
   private String awaited = "";
   private long failedFetches;
+  private boolean hasRefused;
 
   /**
    * Reads etcd's log, and changes nothing.
@@ -94,8 +106,13 @@ public final class Takeover {
               + InitialCluster.STEPS_TO_RETURN);
     }
     boolean goesOn =
-        isSameData && (folder.isBarred() || !kept.getReport().getBarred()) && hasIntactCopy(folder);
-    report = goesOn ? kept.getReport() : TakeoverReport.newBuilder().setLog(end).build();
+        isSameData
+            && (folder.isBarred() || !kept.getReport().getBarred())
+            && (!kept.getReport().hasCopy() || hasIntactCopy(folder));
+    report =
+        (goesOn ? kept.getReport().toBuilder() : TakeoverReport.newBuilder().setLog(end))
+            .setBuilding(true)
+            .build();
     LOG.info(
         "taking over the data of etcd's {}, whose log ends at {}@{}",
         TakeoverRules.nameOf(end),
@@ -115,23 +132,78 @@ public final class Takeover {
   }
 
   /** Makes the folder that of a node. It waits for the other members for as long as that takes. */
-  public void run(Founder founder) throws IOException, InterruptedException {
+  public void run(Founder founder, StorageSettings storage) throws InterruptedException {
     founder.port().serve(this::answer);
-    StateCopy copy = agree(new FormerPeers(end, founder.port()::call), founder::etcdVersionAt);
+    WriteRoom room = new WriteRoom(storage);
+    try {
+      agree(new FormerPeers(end, founder.port()::call), founder::etcdVersionAt, room);
+      found(founder, room);
+    } catch (IOException | UncheckedIOException | StoreException | TakeoverException e) {
+      TakeoverException failure = giveUp(e);
+      if (hasRefused) {
+        Thread.sleep(LINGER_MILLIS);
+      }
+      throw failure;
+    } catch (BootstrapException e) {
+      removeDrafts(e);
+      throw e;
+    }
+  }
+
+  /** Removes the drafts, and returns the error with the ways on and back. */
+  TakeoverException giveUp(Exception cause) {
+    removeDrafts(cause);
+    String why =
+        cause instanceof TakeoverException
+            ? cause.getMessage()
+            : "cannot take over etcd's data, which is unchanged: "
+                + (cause instanceof FileSystemException ? cause : cause.getMessage());
+    TakeoverException failure =
+        new TakeoverException(
+            why + ". To go on, remove the cause, and start Palisade here again. " + wayBack());
+    failure.initCause(cause);
+    return failure;
+  }
+
+  /** Once etcd is barred, the others count on this member's copy. */
+  private void removeDrafts(Exception cause) {
+    try {
+      if (folder.isBarred() && report.hasCopy()) {
+        DurableFiles.delete(StateDraft.pathIn(folder));
+      } else if (Files.exists(folder.own())) {
+        folder.clear();
+        Files.delete(folder.own());
+      }
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
+  }
+
+  private void found(Founder founder, WriteRoom room) throws IOException, InterruptedException {
+    StateCopy copy = report.getCopy();
     int place =
         copy.getSource().getMembersList().stream()
             .map(FormerMember::getId)
             .toList()
             .indexOf(end.getMember());
-    try (BackupFile state = BackupFile.open(folder.copy())) {
-      // A member that has not decided still needs the reports of all others.
-      founder.found(
-          membersOf(copy.getSource()),
-          new NodeId(place + 1),
-          copy.getFingerprint(),
-          !end.getRestored(),
-          state::into,
-          copy.getNewEpoch() ? Continuation.NEW_EPOCH : Continuation.SAME_EPOCH);
+    // A member that has not decided still needs the reports of all others.
+    founder.found(
+        membersOf(copy.getSource()),
+        new NodeId(place + 1),
+        !end.getRestored(),
+        new Founder.State(
+            StateDraft.pathIn(folder),
+            Objects.requireNonNull(draft).applied(),
+            copy.getFingerprint()),
+        () -> decide(room));
+  }
+
+  void decide(WriteRoom room) throws IOException {
+    if (!report.getBarred()) {
+      bar(room);
+    }
+    if (!report.getDecided()) {
+      publish(report.toBuilder().setDecided(true));
     }
   }
 
@@ -139,11 +211,15 @@ public final class Takeover {
     return FormerPeers.answer(caller, request, report, folder.copy());
   }
 
-  private StateCopy agree(FormerPeers peers, Function<String, Optional<String>> etcdVersionAt)
+  private void agree(
+      FormerPeers peers, Function<String, Optional<String>> etcdVersionAt, WriteRoom room)
       throws IOException, InterruptedException {
     long warnAtNanos = System.nanoTime() + FIRST_WARNING_NANOS;
-    while (!report.getDecided()) {
-      TakeoverRules.Step step = step(peers);
+    while (true) {
+      TakeoverRules.Step step = step(peers, room);
+      if (step instanceof TakeoverRules.Found) {
+        return;
+      }
       if (step instanceof TakeoverRules.Missing(var members)
           && System.nanoTime() - warnAtNanos > 0) {
         for (FormerMember member : members) {
@@ -163,22 +239,28 @@ public final class Takeover {
         Thread.sleep(ASK_MILLIS);
       }
     }
-    return report.getCopy();
   }
 
   /** Takes the next step, and returns it. */
-  TakeoverRules.Step step(FormerPeers peers) throws IOException, InterruptedException {
-    List<TakeoverReport> others = end.getRestored() ? List.of() : peers.ask();
+  TakeoverRules.Step step(FormerPeers peers, WriteRoom room)
+      throws IOException, InterruptedException {
+    List<TakeoverReport> others = TakeoverRules.needsReports(report) ? peers.ask() : List.of();
     TakeoverRules.Step step = TakeoverRules.next(report, others);
     switch (step) {
       case TakeoverRules.Missing(var members) ->
           note("the members at " + members.stream().map(FormerPeers::addressOf).toList());
       case TakeoverRules.Wait(var forWhat) -> note(forWhat);
-      case TakeoverRules.Refuse(var reason) -> throw new TakeoverException(reason);
+      case TakeoverRules.Refuse(var reason) -> {
+        hasRefused = true;
+        throw new TakeoverException(reason);
+      }
       case TakeoverRules.Convert() -> convert(others);
       case TakeoverRules.Fetch(var member, var copy) -> fetch(peers, member, copy);
-      case TakeoverRules.Bar() -> bar();
-      case TakeoverRules.Decide() -> publish(report.toBuilder().setDecided(true));
+      case TakeoverRules.Digest(var upTo) -> digest(upTo);
+      case TakeoverRules.Build() -> build(room);
+      case TakeoverRules.Bar() -> bar(room);
+      case TakeoverRules.Decide() -> decide(room);
+      case TakeoverRules.Found() -> {}
     }
     return step;
   }
@@ -188,12 +270,39 @@ public final class Takeover {
     Conversion conversion = new Conversion(folder, log, end);
     conversion.requireHistoryOf(others.stream().map(TakeoverReport::getLog).toList());
     dropCopy();
-    try {
-      publish(report.toBuilder().setCopy(conversion.run(sizes)));
-    } catch (IOException e) {
-      throw new TakeoverException(
-          "cannot convert etcd's data, which is unchanged: " + e.getMessage() + ". " + wayBack());
+    publish(report.toBuilder().clearOwn().setCopy(conversion.run(sizes)));
+  }
+
+  private void digest(long upTo) throws IOException {
+    LOG.info("reading etcd's database, to compare it with the others' data");
+    report = report.toBuilder().setBuilding(true).clearCopyDigest().build();
+    publish(report.toBuilder().setOwn(new Conversion(folder, log, end).digest(upTo, sizes)));
+  }
+
+  private void build(WriteRoom room) throws IOException {
+    LOG.info("building the node's state");
+    StateDraft built =
+        StateDraft.build(folder, report, membersOf(report.getCopy().getSource()), sizes);
+    draft = built;
+    if (!report.getDecided()) { // Otherwise the cluster may serve already, and need this member.
+      requireRoom(room);
     }
+    TakeoverReport.Builder next = report.toBuilder().setBuilding(false);
+    if (built.digest() instanceof DataDigest digest) {
+      next.setCopyDigest(digest);
+      if (digest.getKeysHash().isEmpty()
+          && report.getOwn().getDigest().getRevision() < digest.getRevision()) {
+        LOG.warn(
+            "etcd's data needs attention: {}",
+            "this member's keys cannot be compared, because the others have compacted its revision");
+      }
+    }
+    report = next.build();
+  }
+
+  private void requireRoom(WriteRoom room) {
+    StateDraft built = Objects.requireNonNull(draft);
+    room.require(built.size(), built.leaseBytes(), report.getCopy().getBytes());
   }
 
   private void fetch(FormerPeers peers, long member, StateCopy copy) throws IOException {
@@ -211,7 +320,8 @@ public final class Takeover {
     }
   }
 
-  private void bar() throws IOException {
+  private void bar(WriteRoom room) throws IOException {
+    requireRoom(room); // The wait for the others may have been long.
     folder.requireStopped();
     folder.bar();
     if (!folder.isUnchangedSince(database)
@@ -226,12 +336,12 @@ public final class Takeover {
   }
 
   private void dropCopy() throws IOException {
-    report = report.toBuilder().clearCopy().build();
+    report = report.toBuilder().clearCopy().clearCopyDigest().setBuilding(true).build();
     folder.clear();
   }
 
   private void publish(TakeoverReport.Builder next) throws IOException {
-    folder.save(next.build(), database);
+    folder.save(next.clone().clearBuilding().clearCopyDigest().build(), database);
     report = next.build();
   }
 
@@ -253,7 +363,7 @@ public final class Takeover {
   private String wayBack() {
     return folder.isBarred()
         ? "To go back, read " + folder.data().resolve("proxy")
-        : "To go back, start etcd here again";
+        : "etcd can still start here. To go back, stop Palisade on all members. If one has a file 'proxy' in its data folder, follow that file; otherwise delete the folder 'takeover' on each, and start etcd";
   }
 
   private static void requireBothParts(EtcdFolder folder) throws IOException {

@@ -38,7 +38,7 @@ class NodeFolderTest {
       assertThat(folder.vote(CHARTER, SELF)).isEqualTo(VOTE);
       assertThat(folder.vote(new Charter(ALONE, "", "other"), SELF).promised()).isZero();
 
-      folder.draftState();
+      folder.draftState(Files.createDirectory(data.resolve("built")));
       folder.install(IDENTITY, new EntryId(1, 1), 5);
       assertThat(folder.hasNode()).isTrue();
       assertThat(folder.identity()).isEqualTo(IDENTITY);

@@ -1,13 +1,16 @@
 package dev.palisade.kv.server.takeover;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.migration.database.EtcdDatabase;
 import dev.palisade.kv.migration.folder.Conversion;
 import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.migration.log.EtcdLog;
 import dev.palisade.kv.migration.rules.TakeoverRules;
 import dev.palisade.kv.rocks.DurableFiles;
@@ -17,10 +20,14 @@ import dev.palisade.kv.server.Bootstrap;
 import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.config.StorageSettings;
+import dev.palisade.kv.server.disk.DiskRoom;
 import dev.palisade.proto.etcd.takeover.FormerMember;
 import dev.palisade.proto.etcd.takeover.LogEnd;
 import dev.palisade.proto.etcd.takeover.TakeoverReport;
 import dev.palisade.proto.etcd.takeover.TakeoverRequest;
+import dev.palisade.raft.log.WalOptions.WhenEmpty;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * In {@code killed}, etcd 3.5.30 acknowledged the puts k1 to k15. Member a was stopped after three;
@@ -51,6 +60,9 @@ class TakeoverTest {
 
   /** By address. */
   private final Map<String, Takeover> running = new TreeMap<>();
+
+  private long freeBytes = 1L << 40;
+  private long quotaBytes;
 
   @BeforeEach
   void unpack() throws IOException {
@@ -77,7 +89,7 @@ class TakeoverTest {
     assertThat(reportOf(start("killed/a")).getLog().getIndex())
         .isLessThan(reportOf(start("killed/b")).getLog().getIndex());
 
-    rounds(6, "killed/a", "killed/b", "killed/c");
+    rounds(7, "killed/a", "killed/b", "killed/c");
 
     assertThat(running.values())
         .allSatisfy(each -> assertThat(reportOf(each).getDecided()).isTrue());
@@ -86,6 +98,43 @@ class TakeoverTest {
     }
     assertThat(lagging.isBarred()).isTrue();
     assertThat(lagging.database()).hasBinaryContent(database);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"b", "c"})
+  void aMemberWithAnotherKeyStopsTheMoveWhoeverConverts(String odd) throws Exception {
+    Path database = folder("killed/" + odd).database();
+    Files.writeString(
+        database, Files.readString(database, ISO_8859_1).replace("\n\2k5", "\n\2x5"), ISO_8859_1);
+
+    assertThatThrownBy(() -> rounds(7, "killed/a", "killed/b", "killed/c"))
+        .hasMessageContainingAll("other keys or values", "member " + odd, "member remove");
+    assertThat(List.of("a", "b", "c")).noneMatch(each -> folder("killed/" + each).isBarred());
+  }
+
+  @Test
+  void aMemberWithoutRoomForWritesLeavesOnlyEtcdsFiles() throws Exception {
+    rounds(1, "restored/a");
+    Takeover member = start("restored/a");
+    quotaBytes = 1;
+    assertThatThrownBy(() -> step(member)).hasMessageContaining("raise quota-backend-bytes");
+    quotaBytes = 0;
+    freeBytes = 100 << 20;
+
+    assertThat(member.giveUp(assertThrows(TakeoverException.class, () -> step(member))))
+        .hasMessageContainingAll("the disk lacks 160 MiB", "etcd can still start here");
+    assertThat(DurableFiles.names(root.resolve("restored/a"))).containsExactly("member");
+  }
+
+  @Test
+  void aMemberThatHasDecidedKeepsItsCopyAndGoesOnWithLittleRoom() throws Exception {
+    rounds(2, "restored/a");
+
+    assertThat(start("restored/a").giveUp(new IOException("No space left on device")))
+        .hasMessageContainingAll("No space", "To go on", "go back", "proxy");
+    assertThat(DurableFiles.names(folder("restored/a").own())).containsExactly("copy", "record");
+    freeBytes = 100 << 20;
+    assertThat(step(start("restored/a"))).isInstanceOf(TakeoverRules.Found.class);
   }
 
   @Test
@@ -304,14 +353,29 @@ class TakeoverTest {
     }
   }
 
+  /** Goes on after building, which every start repeats. A founder finds its majority at once. */
   private TakeoverRules.Step step(Takeover member) throws Exception {
-    return member.step(
-        new FormerPeers(
-            reportOf(member).getLog(),
-            (address, request) ->
-                Optional.ofNullable(running.get(address))
-                    .orElseThrow(() -> new IOException("refused"))
-                    .answer(address, request)));
+    WriteRoom room = room();
+    TakeoverRules.Step step =
+        member.step(
+            new FormerPeers(
+                reportOf(member).getLog(),
+                (address, request) ->
+                    Optional.ofNullable(running.get(address))
+                        .orElseThrow(() -> new IOException("refused"))
+                        .answer(address, request)),
+            room);
+    if (step instanceof TakeoverRules.Found) {
+      member.decide(room);
+    }
+    return step instanceof TakeoverRules.Build ? step(member) : step;
+  }
+
+  private WriteRoom room() {
+    return new WriteRoom(
+        new StorageSettings(
+            root, 64 << 20, WhenEmpty.BEGIN, SnapshotOptions.DEFAULT, quotaBytes, true, true),
+        () -> new DiskRoom(1L << 40, freeBytes));
   }
 
   private static String fingerprintOf(EtcdFolder folder) throws IOException {
