@@ -26,12 +26,22 @@ final class Member implements AutoCloseable {
   private final String address;
   private final String peerUrl;
   private @Nullable Process process;
+  private List<String> wrapper = List.of();
 
   /** Its name is that of the folder. */
   Member(Path home, int clientPort, int peerPort) throws IOException {
     this.home = Files.createDirectories(home);
     address = "127.0.0.1:" + clientPort;
     peerUrl = "http://127.0.0.1:" + peerPort;
+  }
+
+  /** From now on, this command starts its programs. */
+  void runWithin(List<String> command) {
+    wrapper = command;
+  }
+
+  boolean hasExited() {
+    return !running().isAlive();
   }
 
   Path data() {
@@ -87,7 +97,8 @@ final class Member implements AutoCloseable {
    */
   private void start(List<String> program, Stream<String> flags) throws IOException {
     close();
-    List<String> words = new ArrayList<>(program);
+    List<String> words = new ArrayList<>(wrapper);
+    words.addAll(program);
     words.addAll(
         List.of(
             "--name=" + home.getFileName(),
@@ -142,7 +153,7 @@ final class Member implements AutoCloseable {
     return running().exitValue();
   }
 
-  private String log() throws IOException {
+  String log() throws IOException {
     return Files.readString(home.resolve("output"), StandardCharsets.ISO_8859_1);
   }
 

@@ -11,6 +11,7 @@ import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.memory.ProcessMemory;
+import dev.palisade.kv.server.takeover.Preflight;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.sockets.UnixPort;
 import dev.palisade.tls.Tls;
@@ -67,6 +68,9 @@ public final class DryRun {
       findings.check(() -> Exposure.check(config));
       checkSockets(config.listen());
       initial.ifPresent(cluster -> checkFolder(config, cluster));
+      findings.check(
+          () ->
+              new Preflight(config.storage(), flags.walFolder(), findings::add).run(warnings::add));
       warnings.addAll(config.warnings());
       warnings.addAll(config.memory().warnings());
     }

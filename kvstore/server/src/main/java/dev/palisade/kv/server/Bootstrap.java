@@ -104,6 +104,11 @@ public final class Bootstrap {
         founder.port().onSilence(onSilence);
         takeover.run(founder, config.storage());
       }
+    } catch (IOException e) {
+      if (etcd.isBarred()) {
+        throw new TakeoverException(e + ". " + Takeover.waysFrom(etcd));
+      }
+      throw e;
     }
   }
 

@@ -34,13 +34,19 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final int RECORD_VERSION = 1;
   private static final int MOST_RECORD_BYTES = 4 << 20;
-  private static final String BAR_TEXT =
+
+  /** For a folder that is barred. */
+  public static final String WAY_BACK =
       """
-      This is the data folder of a Palisade node. This file keeps etcd from starting here.
-      If any member has a folder 'log' beside this file, etcd's data is outdated: go back
-      with 'palisade snapshot to-etcd'. If none has, stop all members, and then delete this
-      file and the folders 'takeover', 'bootstrap' and 'state' on each; etcd then starts again.
+      To go back, first stop all members. If any has a folder 'log' in its data folder, etcd's
+      data is outdated: start Palisade again, and go back with 'palisade snapshot to-etcd'.
+      If none has, delete 'takeover', 'bootstrap', 'state' and then 'proxy' from each data
+      folder, and start etcd.
       """;
+
+  private static final String BAR_TEXT =
+      "This is the data folder of a Palisade node. This file keeps etcd from starting here.\n"
+          + WAY_BACK;
 
   /** Whether etcd's data is here, or a part of it. What is unreadable counts as data. */
   public boolean hasData() throws IOException {

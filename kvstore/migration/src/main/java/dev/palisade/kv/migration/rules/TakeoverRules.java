@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * nobody bars etcd if the data of a member contradicts the copy.
  */
 public final class TakeoverRules {
+  public static final String NO_MEMBER =
+      "etcd has removed this member, or it is a learner that never started; move its folder away, and add it again when the others serve";
+
   private static final Comparator<LogEnd> UP_TO_DATE =
       Comparator.comparingLong(LogEnd::getTerm).thenComparingLong(LogEnd::getIndex);
 
@@ -143,7 +146,7 @@ public final class TakeoverRules {
   private static @Nullable String objection(
       TakeoverReport own, LogEnd best, List<TakeoverReport> members) {
     if (!members.contains(own)) {
-      return "etcd has removed this member, or it is a learner that never started; move its folder away, and add it again when the others serve";
+      return NO_MEMBER;
     }
     for (TakeoverReport each : members) {
       if (each.getLog().getRestored()) {

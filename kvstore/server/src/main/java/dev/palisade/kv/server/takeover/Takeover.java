@@ -85,15 +85,7 @@ public final class Takeover {
     } catch (FileSystemException e) {
       throw e;
     } catch (IOException e) {
-      throw new TakeoverException(
-          e.getMessage()
-              + ". "
-              + (e instanceof V2DataException
-                  ? "A snapshot leaves it behind. " + Steps.RESTORE
-                  : Steps.REPAIR));
-    }
-    if (end.getMembersCount() == 0) {
-      throw new TakeoverException("etcd's log names no members yet. " + Steps.SETTLE);
+      throw refusalOfLog(e);
     }
     membersOf(end);
     TakeoverRecord kept = folder.record();
@@ -158,9 +150,7 @@ public final class Takeover {
             ? cause.getMessage()
             : "cannot take over etcd's data, which is unchanged: "
                 + (cause instanceof FileSystemException ? cause : cause.getMessage());
-    TakeoverException failure =
-        new TakeoverException(
-            why + ". To go on, remove the cause, and start Palisade here again. " + wayBack());
+    TakeoverException failure = new TakeoverException(why + ". " + waysFrom(folder));
     failure.initCause(cause);
     return failure;
   }
@@ -196,6 +186,8 @@ public final class Takeover {
             Objects.requireNonNull(draft).applied(),
             copy.getFingerprint()),
         () -> decide(room));
+    LOG.info(
+        "the cluster is founded, and etcd's data is outdated. If the node fails, remove the cause and start it again; the way back is now 'palisade snapshot to-etcd'");
   }
 
   void decide(WriteRoom room) throws IOException {
@@ -316,7 +308,7 @@ public final class Takeover {
       LOG.warn(
           "etcd's data needs attention: {}",
           "%s has not sent the converted data whole; trying again. It sends only to the peer hosts that its log names. %s"
-              .formatted(TakeoverRules.nameOf(copy.getSource()), wayBack()));
+              .formatted(TakeoverRules.nameOf(copy.getSource()), wayBack(folder)));
     }
   }
 
@@ -357,16 +349,34 @@ public final class Takeover {
         "cannot take over etcd's data without every member: {}",
         "'%s' at %s is missing (%s). Stop etcd there, and start Palisade in its place. If that member is gone for good, go back to etcd and run 'etcdctl member remove %x'. %s"
             .formatted(
-                member.getName(), FormerPeers.addressOf(member), why, member.getId(), wayBack()));
+                member.getName(),
+                FormerPeers.addressOf(member),
+                why,
+                member.getId(),
+                wayBack(folder)));
   }
 
-  private String wayBack() {
+  /** What an operator can do after a failure. */
+  public static String waysFrom(EtcdFolder folder) {
+    return "To go on, remove the cause, and start Palisade here again. " + wayBack(folder);
+  }
+
+  private static String wayBack(EtcdFolder folder) {
     return folder.isBarred()
-        ? "To go back, read " + folder.data().resolve("proxy")
+        ? "etcd is locked out here. " + EtcdFolder.WAY_BACK.strip().replace('\n', ' ')
         : "etcd can still start here. To go back, stop Palisade on all members. If one has a file 'proxy' in its data folder, follow that file; otherwise delete the folder 'takeover' on each, and start etcd";
   }
 
-  private static void requireBothParts(EtcdFolder folder) throws IOException {
+  static TakeoverException refusalOfLog(IOException cause) {
+    return new TakeoverException(
+        cause.getMessage()
+            + ". "
+            + (cause instanceof V2DataException
+                ? "A snapshot leaves it behind. " + Steps.RESTORE
+                : Steps.REPAIR));
+  }
+
+  static void requireBothParts(EtcdFolder folder) throws IOException {
     if (!folder.hasDatabase()) {
       throw new TakeoverException(
           "etcd's log is in %s, but %s is missing; correct data-dir, or move the log away to start without etcd's data"
@@ -389,6 +399,9 @@ public final class Takeover {
 
   /** The members in the order of etcd's ids, numbered from 1. */
   static Membership membersOf(LogEnd log) {
+    if (log.getMembersCount() == 0) {
+      throw new TakeoverException("etcd's log names no members yet. " + Steps.SETTLE);
+    }
     List<NodeId> voters = new ArrayList<>();
     List<NodeId> learners = new ArrayList<>();
     TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();

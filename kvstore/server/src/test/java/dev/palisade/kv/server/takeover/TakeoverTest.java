@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +136,24 @@ class TakeoverTest {
     assertThat(DurableFiles.names(folder("restored/a").own())).containsExactly("copy", "record");
     freeBytes = 100 << 20;
     assertThat(step(start("restored/a"))).isInstanceOf(TakeoverRules.Found.class);
+  }
+
+  @Test
+  void aDryRunNamesAllFaultsOfAFolder() throws Exception {
+    EtcdFolder folder = folder("restored/a");
+    List<String> found = new ArrayList<>();
+    Preflight preflight = new Preflight(folder, room(), found::add);
+    preflight.run(found::add);
+    assertThat(found).isEmpty();
+
+    freeBytes = 100 << 20;
+    Files.createFile(folder.data().resolve("log"));
+    flip(folder.wal().resolve(FIRST_FILE), 200);
+    preflight.run(found::add);
+    assertThat(found)
+        .hasSize(3)
+        .asString()
+        .contains("needs the name", "lacks about 161 MiB", "is damaged at byte");
   }
 
   @Test
