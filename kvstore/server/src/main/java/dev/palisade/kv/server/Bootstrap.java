@@ -12,6 +12,7 @@ import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.takeover.Preflight;
 import dev.palisade.kv.server.takeover.Takeover;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
@@ -99,6 +100,7 @@ public final class Bootstrap {
     // Files that the node cannot read must show while etcd can still start here.
     try (var _ = NodeTls.forClients(config);
         var _ = MetricsPort.open(config)) {
+      Preflight.requireFreePorts(config.listen());
       Takeover takeover = new Takeover(etcd, config.memory().storeSizes());
       try (Founder founder = new Founder(folder, takeover.corrected(initial), config, true)) {
         founder.port().onSilence(onSilence);

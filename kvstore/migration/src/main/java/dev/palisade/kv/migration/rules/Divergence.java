@@ -63,7 +63,7 @@ final class Divergence {
   }
 
   private static String describe(TakeoverReport member) {
-    return "at entry %d, compared with %s, %s has %s"
+    return "at entry %d, %s and %s have %s"
         .formatted(
             member.getOwn().getEntry(),
             TakeoverRules.nameOf(member.getCopy().getSource()),
@@ -80,16 +80,16 @@ final class Divergence {
     boolean isCurrent = reaches(member, member.getCopy().getLastRequest());
     if (own.getRevision() > copy.getRevision()
         || (isCurrent && own.getRevision() < copy.getRevision())) {
-      return "revision %d instead of %d".formatted(own.getRevision(), copy.getRevision());
+      return "the revisions %d and %d".formatted(copy.getRevision(), own.getRevision());
     }
     if (!copy.getKeysHash().isEmpty() && !copy.getKeysHash().equals(own.getKeysHash())) {
       return own.getKeys() == copy.getKeys()
-          ? "other keys or values"
-          : "%d keys instead of %d".formatted(own.getKeys(), copy.getKeys());
+          ? "different keys or values"
+          : "%d and %d keys".formatted(copy.getKeys(), own.getKeys());
     }
     return reaches(member, member.getCopy().getLastKeylessRequest())
             && !own.getKeylessHash().equals(copy.getKeylessHash())
-        ? "other leases, users or roles"
+        ? "different leases, users or roles"
         : null;
   }
 

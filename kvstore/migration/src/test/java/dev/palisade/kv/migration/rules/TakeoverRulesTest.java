@@ -86,7 +86,7 @@ class TakeoverRulesTest {
     own.getOwnBuilder().setUpTo(5).setEntry(5).getDigestBuilder().setKeylessHash("one");
     own.getCopyDigestBuilder().setKeylessHash("another");
     assertThat(TakeoverRules.next(own.build(), List.of(donor.build())).toString())
-        .contains("other leases, users or roles");
+        .contains("different leases, users or roles");
 
     own.getOwnBuilder().setEntry(4);
     assertThat(TakeoverRules.next(own.build(), List.of(donor.build())))

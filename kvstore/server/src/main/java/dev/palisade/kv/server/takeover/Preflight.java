@@ -4,21 +4,29 @@ import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.migration.log.EtcdLog;
 import dev.palisade.kv.migration.rules.TakeoverRules;
+import dev.palisade.kv.server.config.PortUrl;
+import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.config.StorageSettings;
 import dev.palisade.proto.etcd.takeover.FormerMember;
 import dev.palisade.proto.etcd.takeover.LogEnd;
 import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.sockets.BindAddress;
+import dev.palisade.raft.sockets.UnixPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what in a data folder would stop a takeover. It only reads, so etcd may be running. */
+/** Finds what would stop a takeover. It only reads the data folder, so etcd may be running. */
 public final class Preflight {
   private static final int CONNECT_MILLIS = 2_000;
   private static final int LOG_ATTEMPTS = 3;
@@ -64,6 +72,26 @@ public final class Preflight {
       }
     } catch (TakeoverException e) {
       errors.accept(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Only for the real start: the node opens these ports when etcd is already barred. */
+  public static void requireFreePorts(ServerConfig.Listen listen) throws IOException {
+    List<SocketAddress> ports = new ArrayList<>();
+    listen.etcdUrls().forEach(url -> ports.add(url.socket()));
+    Stream.of(listen.clients(), listen.admin()).flatMap(Stream::ofNullable).forEach(ports::add);
+    for (SocketAddress port : ports) {
+      if (port instanceof UnixDomainSocketAddress file) {
+        UnixPort.requireNoOtherFile(file.getPath());
+        continue;
+      }
+      try (Socket socket = new Socket()) {
+        socket.setReuseAddress(true);
+        socket.bind(BindAddress.of(port));
+      } catch (IOException e) {
+        throw new IOException(
+            "cannot listen on %s: %s".formatted(PortUrl.show(port), e.getMessage()));
+      }
     }
   }
 

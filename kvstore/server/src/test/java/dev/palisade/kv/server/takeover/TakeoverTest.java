@@ -19,6 +19,7 @@ import dev.palisade.kv.rocks.StoreSizes;
 import dev.palisade.kv.server.Bootstrap;
 import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.config.StorageSettings;
 import dev.palisade.kv.server.disk.DiskRoom;
@@ -29,6 +30,8 @@ import dev.palisade.proto.etcd.takeover.TakeoverRequest;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -109,7 +112,7 @@ class TakeoverTest {
         database, Files.readString(database, ISO_8859_1).replace("\n\2k5", "\n\2x5"), ISO_8859_1);
 
     assertThatThrownBy(() -> rounds(7, "killed/a", "killed/b", "killed/c"))
-        .hasMessageContainingAll("other keys or values", "member " + odd, "member remove");
+        .hasMessageContainingAll("different keys or values", "member " + odd, "member remove");
     assertThat(List.of("a", "b", "c")).noneMatch(each -> folder("killed/" + each).isBarred());
   }
 
@@ -154,6 +157,19 @@ class TakeoverTest {
         .hasSize(3)
         .asString()
         .contains("needs the name", "lacks about 161 MiB", "is damaged at byte");
+  }
+
+  @Test
+  void aPortForClientsMustBeFree() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<PortUrl> urls = List.of(new PortUrl(false, taken.getLocalSocketAddress()));
+      ServerConfig.Listen listen =
+          new ServerConfig.Listen(
+              List.of(), null, null, new ServerConfig.Etcd(urls, urls, true, true), List.of());
+
+      assertThatThrownBy(() -> Preflight.requireFreePorts(listen))
+          .hasMessageContainingAll("cannot listen on", ":" + taken.getLocalPort());
+    }
   }
 
   @Test
