@@ -49,7 +49,7 @@ public final class EtcdFlags {
               toggle("enable-v2")),
           row("Sets `listen-metrics`.", flag("listen-metrics-urls")),
           row(
-              "Where the node listens for peers, and where they reach it; http://localhost:2380 unless given. All must have one scheme.",
+              "Where the node listens for peers, and where they reach it; http://localhost:2380 unless given. Each port has its own scheme, so [peers can move to TLS one by one](../etcd/peer-tls.md).",
               flag("listen-peer-urls"),
               flag("initial-advertise-peer-urls")),
           row(
@@ -74,7 +74,7 @@ public final class EtcdFlags {
               "The common name of a client's certificate is its user. Needs a CA.",
               toggle("client-cert-auth")),
           row(
-              "The settings of the same names, if the peer URLs are https.",
+              "The settings of the same names. They apply to this node's https ports for peers, and to the https peers that it dials.",
               flag("peer-cert-file"),
               flag("peer-key-file"),
               flag("peer-trusted-ca-file"),

@@ -1,10 +1,10 @@
 package dev.palisade.cli.etcd;
 
 import dev.palisade.kv.server.config.ConfigKey;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Translates the flags that say who is let in. As in etcd, the scheme of a URL turns TLS on. */
 record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
@@ -41,13 +41,20 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
     } else {
       skip(OF_CLIENTS, "no client URL is https");
     }
-    if (hasPeerTls) {
+    boolean onlyDials = !hasPeerTls && canDialPeers();
+    if (hasPeerTls || onlyDials) {
       given.findings().check(this::peers);
     } else {
-      skip(OF_PEERS, "the peer URLs are not https");
+      skip(OF_PEERS, "no URL in listen-peer-urls is https, and they are not enough to dial one");
+    }
+    if (onlyDials) {
+      settings.warn(
+          "the port for peers takes plain text from anybody, because no URL in listen-peer-urls is https; the peer certificate is only for dialling https peers");
     }
     if (hasClientTls || hasPeerTls) {
       copy(List.of("cipher-suites", "tls-min-version", "tls-max-version"));
+    }
+    if (hasClientTls || hasPeerTls || onlyDials) {
       settings.setDefault(ConfigKey.TLS_MIN_VERSION, "TLS1.2");
       settings.setDefault(ConfigKey.ETCD_CERTIFICATES, true);
     }
@@ -63,6 +70,24 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
     }
     settings.set(ConfigKey.REQUIRE_CLIENT_CERTIFICATE, true, ca.get());
     settings.setDefault(ConfigKey.COMMON_NAME_IS_USER, given.isOn("client-cert-auth"));
+  }
+
+  /** Flags that do not fit together must not stop a node that listens without TLS. */
+  private boolean canDialPeers() {
+    if (settings.hasPeerCertificateByVariable()) {
+      return false;
+    }
+    List<String> used = used(OF_PEERS);
+    List<String> needingCa =
+        List.of(
+            "peer-crl-file",
+            "peer-cert-allowed-cn",
+            "peer-cert-allowed-hostname",
+            "peer-client-cert-auth");
+    return used.equals(List.of("peer-auto-tls"))
+        || (used.containsAll(List.of("peer-cert-file", "peer-key-file"))
+            && used.contains("peer-client-cert-file") == used.contains("peer-client-key-file")
+            && (used.contains("peer-trusted-ca-file") || Collections.disjoint(used, needingCa)));
   }
 
   private void peers() {
@@ -113,13 +138,16 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
   }
 
   private void skip(List<String> flags, String why) {
-    String skipped =
-        flags.stream()
-            .filter(name -> isSwitch(name) ? given.isOn(name) : given.has(name))
-            .collect(Collectors.joining(", "));
+    String skipped = String.join(", ", used(flags));
     if (!skipped.isEmpty()) {
       settings.warn("ignoring %s, as etcd does: %s".formatted(skipped, why));
     }
+  }
+
+  private List<String> used(List<String> flags) {
+    return flags.stream()
+        .filter(name -> isSwitch(name) ? given.isOn(name) : given.has(name))
+        .toList();
   }
 
   private static boolean isSwitch(String name) {

@@ -68,6 +68,12 @@ final class TranslatedSettings {
     set(key, nearest, from);
   }
 
+  boolean hasPeerCertificateByVariable() {
+    return !environment.getOrDefault(ConfigKey.PEER_CERT_FILE.environmentName(), "").isBlank()
+        || Boolean.parseBoolean(
+            environment.getOrDefault(ConfigKey.PEER_AUTO_TLS.environmentName(), "").strip());
+  }
+
   void warn(String warning) {
     warnings.add(warning);
   }

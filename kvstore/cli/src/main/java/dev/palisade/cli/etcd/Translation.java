@@ -187,15 +187,16 @@ public final class Translation {
   /** The same for peers. */
   private List<String> peerPorts() {
     FlagValue listen = given.get("listen-peer-urls", PEER_URL);
-    String scheme = hasTls(listen.urls()) ? "https://" : "http://";
-    for (FlagValue each :
-        List.of(listen, given.get("initial-advertise-peer-urls").orElse(listen))) {
-      if (!each.urls().stream().allMatch(url -> url.startsWith(scheme))) {
-        throw each.refused("the peer URLs mix http and https; give all of them one scheme");
-      }
+    FlagValue advertised = given.get("initial-advertise-peer-urls").orElse(listen);
+    if (hasTls(advertised.urls()) && !hasTls(listen.urls())) {
+      throw advertised.refused(
+          "this node listens for peers only with http; put an https URL into --listen-peer-urls too");
     }
+    String urls = String.join(",", listen.urls());
+    // Palisade's own variables turn TLS on for all peers, whatever the URLs say.
+    boolean ignoresSchemes = !hasTls(listen.urls()) && settings.hasPeerCertificateByVariable();
     settings.set(
-        ConfigKey.LISTEN_PEERS, String.join(",", listen.urls()).replace(scheme, ""), listen);
+        ConfigKey.LISTEN_PEERS, ignoresSchemes ? urls.replace("http://", "") : urls, listen);
     return listen.urls();
   }
 

@@ -42,7 +42,7 @@ class TranslationTest {
       delimiter = '|',
       textBlock =
           """
-          -- | listen-etcd=http://localhost:2379 listen-peers=localhost:2380 bcrypt-cost=10 etcd-snapshot-format=etcd
+          -- | listen-etcd=http://localhost:2379 listen-peers=http://localhost:2380 bcrypt-cost=10 etcd-snapshot-format=etcd
           -- | max-state-bytes=0 keep-revisions=100000 election-timeout-millis=300
           -max-txn-ops 200 --max-txn-ops=0x100 | max-txn-ops=256
           --max-txn-ops 0400 --max-request-bytes=2_000_000 | max-txn-ops=256 max-request-bytes=2000000
@@ -76,7 +76,12 @@ class TranslationTest {
           PEERS | peer-identity=none cert-file=
           PEERS --peer-trusted-ca-file=ca --peer-cert-allowed-cn=a,b | peer-identity=host peer-cert-allowed-cn=a,b
           PEERS --peer-trusted-ca-file=ca --experimental-peer-skip-client-san-verification | peer-identity=ca
-          --listen-peer-urls=https://[::1]:2 --peer-auto-tls | peer-auto-tls=true peer-identity=none listen-peers=[::1]:2
+          --listen-peer-urls=https://[::1]:2 --peer-auto-tls | peer-auto-tls=true peer-identity=none listen-peers=https://[::1]:2
+          PEERS --initial-advertise-peer-urls=http://a:2 | listen-peers=https://127.0.0.1:2
+          --listen-peer-urls=http://a:1,https://a:2 --peer-auto-tls | listen-peers=http://a:1,https://a:2
+          --peer-cert-file=c --peer-key-file=k --peer-trusted-ca-file=ca | peer-cert-file=c peer-identity=host
+          --peer-cert-file=c --peer-key-file=k --peer-client-cert-auth | peer-cert-file=
+          PALISADE_PEER_AUTO_TLS=true PALISADE_PEER_IDENTITY=none | listen-peers=localhost:2380
           """)
   void flagsBecomeSettings(String line, String settings) throws IOException {
     assertThat(settingsOf(line)).contains(settings.split(" "));
@@ -104,8 +109,8 @@ class TranslationTest {
           --listen-client-urls=http://127.0.0.1:1 | needs advertise-client-urls
           --listen-client-urls=tcp://a:0 | expected http://HOST:PORT
           --listen-metrics-urls=https://127.0.0.1:1 | give --cert-file
-          --initial-advertise-peer-urls=https://a:1 | mix http and https
-          --listen-peer-urls=http://a:1,https://a:2 | mix http and https
+          --initial-advertise-peer-urls=https://a:1 | put an https URL into --listen-peer-urls
+          --listen-peer-urls=http://a:1,https://a:1 --peer-auto-tls | give each a port of its own
           HTTPS --client-cert-auth | give --trusted-ca-file
           PEERS --peer-client-cert-auth | give --peer-trusted-ca-file
           PEERS --peer-cert-allowed-cn=a | peer-cert-allowed-cn

@@ -30,9 +30,11 @@ public final class Exposure {
   public static void check(ServerConfig config) {
     ServerConfig.Listen listen = config.listen();
     List<InetSocketAddress> plain = new ArrayList<>();
-    if (!config.security().hasPeerTls()) {
-      plain.addAll(listen.peers());
-    }
+    listen.peers().stream()
+        .filter(
+            each ->
+                !config.security().hasPeerTls() || config.security().peerListeners().isPlain(each))
+        .forEach(plain::add);
     if (!config.security().hasClientTls()) {
       Stream.of(listen.clients(), listen.admin()).flatMap(Stream::ofNullable).forEach(plain::add);
     }

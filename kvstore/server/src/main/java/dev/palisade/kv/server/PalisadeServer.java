@@ -78,7 +78,6 @@ import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.roster.IdHasRunException;
 import dev.palisade.raft.runtime.RaftNode;
 import dev.palisade.raft.runtime.SystemTime;
-import dev.palisade.raft.transport.PeerSecurity;
 import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -222,7 +221,7 @@ public final class PalisadeServer implements AutoCloseable {
       throws IOException {
     try {
       return RaftNode.start(
-          NodeConfigs.of(config, new PeerSecurity(tls.peers(), config.clusterId())),
+          NodeConfigs.of(config, tls),
           new RaftNode.Parts<>(
               state,
               nodeStorage.snapshots(),

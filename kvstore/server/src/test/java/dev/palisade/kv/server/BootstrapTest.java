@@ -208,6 +208,40 @@ class BootstrapTest {
     assertThat(a.bootstrap().clusterId()).isEqualTo(founded);
   }
 
+  @Test
+  void foundersWithMixedSchemesServeAndAnHttpsPortTakesNoPlainText() throws Exception {
+    String plainPort = "127.0.0.1:" + LoopbackPorts.next();
+    a.scheme = "https://";
+    a.listenWithCertificate("https://" + a.peer + ",http://" + plainPort);
+    b.listenWithCertificate("http://" + b.peer);
+    Future<ServerConfig> first = a.start(false, a, b);
+    long clusterId = b.start(false, a, b).get().clusterId();
+    first.get();
+    a.put();
+
+    assertThat(clusterIdInPlainTextAt(plainPort)).isEqualTo(clusterId);
+    assertThatThrownBy(() -> clusterIdInPlainTextAt(a.peer)).hasMessageStartingWith("UNAVAILABLE");
+
+    b.stop();
+    b.listenWithCertificate("https://" + b.peer);
+    b.start(false, a, b).get();
+
+    assertThat(b.get().getCount()).as("although its URL is still http").isEqualTo(1);
+    assertThatThrownBy(() -> clusterIdInPlainTextAt(b.peer)).hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  private static long clusterIdInPlainTextAt(String peer) {
+    ManagedChannel channel = NettyChannelBuilder.forTarget(peer).usePlaintext().build();
+    try {
+      return BootstrapGrpc.newBlockingStub(channel)
+          .describe(BootstrapRequest.getDefaultInstance())
+          .getRunning()
+          .getClusterId();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
   private static void assertHasRun(Future<ServerConfig> start) {
     assertThatThrownBy(start::get).hasMessageContainingAll("has run before", "etcdctl member add");
   }
@@ -225,10 +259,25 @@ class BootstrapTest {
     final String peer = "127.0.0.1:" + LoopbackPorts.next();
     final String client = "127.0.0.1:" + LoopbackPorts.next();
     volatile boolean forces;
+    String scheme = "http://";
+    private Map<String, String> forPeers = Map.of();
     private volatile @Nullable NodeSupervisor node;
 
     Host(String name) throws IOException {
       this.name = name;
+    }
+
+    void listenWithCertificate(String urls) {
+      forPeers =
+          Map.of(
+              "listen-peers",
+              urls,
+              "peer-auto-tls",
+              "true",
+              "peer-identity",
+              "none",
+              "insecure",
+              "true");
     }
 
     Path data() {
@@ -320,14 +369,14 @@ class BootstrapTest {
     private InitialCluster flags(boolean isExisting, Host... members) {
       String cluster =
           Stream.of(members)
-              .map(each -> each.name + "=http://" + each.peer)
+              .map(each -> each.name + "=" + each.scheme + each.peer)
               .collect(Collectors.joining(","));
       return new InitialCluster(
           name,
           cluster,
           isExisting,
           "token",
-          List.of("http://" + peer),
+          List.of(scheme + peer),
           List.of("http://" + client),
           forces);
     }
@@ -348,6 +397,7 @@ class BootstrapTest {
               "",
               "segment-bytes",
               "1048576"));
+      all.putAll(forPeers);
       try {
         return ServerConfig.load(all, Map.of(), Optional.empty());
       } catch (IOException e) {

@@ -4,6 +4,7 @@ import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.transport.PeerScheme;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,6 +42,21 @@ final class PeerAddresses {
       }
     }
     return addresses;
+  }
+
+  /** The schemes of the members that have URLs. */
+  static Map<NodeId, PeerScheme> schemesOf(Membership membership) {
+    Map<NodeId, PeerScheme> schemes = new TreeMap<>();
+    membership
+        .addresses()
+        .forEach(
+            (member, address) -> {
+              PeerScheme scheme = PeerScheme.of(address);
+              if (scheme != null) {
+                schemes.put(member, scheme);
+              }
+            });
+    return schemes;
   }
 
   /** Null for an invalid address; the link to such a member stays down. */

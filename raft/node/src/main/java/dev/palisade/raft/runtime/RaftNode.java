@@ -44,7 +44,9 @@ import dev.palisade.raft.transport.CallLinks;
 import dev.palisade.raft.transport.GrpcTransport;
 import dev.palisade.raft.transport.PeerFigures;
 import dev.palisade.raft.transport.PeerListener;
+import dev.palisade.raft.transport.PeerPorts;
 import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -146,7 +148,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final HealthMonitor monitor;
   private final RosterKeeper roster;
   private final BootstrapService newcomers = new BootstrapService(true);
-  private final Server server;
+  private final PeerPorts server;
 
   private boolean closed;
 
@@ -197,7 +199,7 @@ public final class RaftNode<R> implements AutoCloseable {
     roster = openRoster(listener);
     transport.folder(roster.folder());
     reach(replica.membership());
-    server = buildServer();
+    server = config.security().listeningOn(config.listen(), () -> {}, this::buildServer);
     parts.jobs().measure(this::queues);
   }
 
@@ -227,7 +229,7 @@ public final class RaftNode<R> implements AutoCloseable {
   }
 
   private void reach(Membership membership) {
-    transport.reach(addresses.of(membership));
+    transport.reach(addresses.of(membership), PeerAddresses.schemesOf(membership));
   }
 
   /**
@@ -396,11 +398,8 @@ public final class RaftNode<R> implements AutoCloseable {
     return roster.runOnce() || wroteLog;
   }
 
-  private Server buildServer() {
-    return config
-        .security()
-        .listeningOn(config.listen(), () -> {})
-        .bossEventLoopGroup(eventLoops)
+  private Server buildServer(NettyServerBuilder port) {
+    return port.bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
         .directExecutor()
         .flowControlWindow(WINDOW_BYTES)

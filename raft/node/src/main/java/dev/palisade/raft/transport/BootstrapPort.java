@@ -8,18 +8,23 @@ import dev.palisade.proto.raft.NodeDescription;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,17 +48,20 @@ public final class BootstrapPort implements AutoCloseable {
   private static final long DESCRIBE_SECONDS = 5;
   private static final long EXCHANGE_SECONDS = 10;
 
+  private record Target(String peer, PeerScheme scheme) {}
+
   private final String own;
   private final PeerSecurity security;
   private final EventLoopGroup eventLoops;
   private final Service service;
-  private final Server server;
+  private final PeerPorts server;
+  private final BootstrapSchemes schemes;
 
   /** An exchange may read files. */
   private final ExecutorService handlers =
       Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().name("bootstrap").factory());
 
-  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final Map<Target, ManagedChannel> channels = new ConcurrentHashMap<>();
   private volatile @Nullable BiFunction<String, byte[], byte[]> exchange;
   private volatile Consumer<String> callers = _ -> {};
   private volatile boolean wasDialled;
@@ -77,18 +85,40 @@ public final class BootstrapPort implements AutoCloseable {
     this.security = security;
     this.eventLoops = eventLoops;
     service = new Service(hasData);
-    server =
-        security
-            .listeningOn(listen, () -> wasDialled = true)
-            .bossEventLoopGroup(eventLoops)
-            .workerEventLoopGroup(eventLoops)
-            .executor(handlers)
-            .maxInboundMessageSize(MOST_MESSAGE_BYTES)
-            .maxConcurrentCallsPerConnection(MOST_CALLS_OF_A_CONNECTION)
-            .addService(service.guarded())
-            .addService(PeerGuard.around(new Greetings()))
-            .build()
-            .start();
+    schemes = new BootstrapSchemes(own, security.rules());
+    server = security.listeningOn(listen, () -> wasDialled = true, this::buildServer);
+    server.start();
+  }
+
+  private Server buildServer(NettyServerBuilder port) {
+    return port.bossEventLoopGroup(eventLoops)
+        .workerEventLoopGroup(eventLoops)
+        .executor(handlers)
+        .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+        .maxConcurrentCallsPerConnection(MOST_CALLS_OF_A_CONNECTION)
+        .addService(service.guarded())
+        .addService(PeerGuard.around(new Greetings()))
+        .build();
+  }
+
+  /** Notes the schemes of these peer URLs; call it before their members are asked. */
+  public void expect(Collection<String> peerUrls) {
+    schemes.list(peerUrls);
+  }
+
+  /** The same for all URLs of these members. */
+  public void expect(Membership members) {
+    for (MemberAddress member : members.addresses().values()) {
+      MemberProfile profile = member.profile();
+      if (profile != null) {
+        expect(profile.peerUrls());
+      }
+    }
+  }
+
+  /** The scheme of a peer's URL. */
+  public PeerScheme schemeOf(String peer) {
+    return schemes.listed(peer);
   }
 
   /** Sets what peers learn when they {@link #ask}. */
@@ -120,8 +150,15 @@ public final class BootstrapPort implements AutoCloseable {
 
   /** Asks a peer for its state, and waits some seconds at most. */
   public PeerState ask(String peer) throws IOException {
-    return send(
-        peer, DESCRIBE_SECONDS, stub -> BootstrapCodec.decode(stub.describe(request().build())));
+    PeerState state =
+        send(
+            peer,
+            DESCRIBE_SECONDS,
+            stub -> BootstrapCodec.decode(stub.describe(request().build())));
+    if (state instanceof PeerState.Running running) {
+      expect(running.members());
+    }
+    return state;
   }
 
   /** Calls the handler of a peer, and waits some seconds at most. Each side may send 2 MiB. */
@@ -149,17 +186,44 @@ public final class BootstrapPort implements AutoCloseable {
   private <T> T send(
       String peer, long seconds, Function<BootstrapGrpc.BootstrapBlockingStub, T> call)
       throws IOException {
+    PeerScheme scheme = schemes.choose(peer);
+    if (scheme == null) {
+      silences.run();
+      throw new IOException("it " + schemes.advice(peer));
+    }
+    try {
+      return attempt(new Target(peer, scheme), seconds, call);
+    } catch (IOException e) {
+      PeerScheme other = schemes.choose(peer);
+      if (other == null || other == scheme) {
+        throw e;
+      }
+      return attempt(new Target(peer, other), seconds, call);
+    }
+  }
+
+  private <T> T attempt(
+      Target target, long seconds, Function<BootstrapGrpc.BootstrapBlockingStub, T> call)
+      throws IOException {
     try {
       return call.apply(
-          BootstrapGrpc.newBlockingStub(channels.computeIfAbsent(peer, this::dial))
+          BootstrapGrpc.newBlockingStub(channels.computeIfAbsent(target, this::dial))
               .withDeadlineAfter(seconds, TimeUnit.SECONDS));
     } catch (StatusRuntimeException | IllegalArgumentException e) {
       // The next call gets a new connection at once; gRPC would wait longer after each failure.
-      ManagedChannel failed = channels.remove(peer);
+      ManagedChannel failed = channels.remove(target);
       if (failed != null) {
         failed.shutdown();
       }
       silences.run();
+      PortAnswer answer = PortAnswer.of(e);
+      schemes.saw(target.peer(), answer.suggests(target.scheme()));
+      String advice = schemes.advice(target.peer());
+      if (answer == PortAnswer.PLAIN_TEXT
+          && advice != null
+          && schemes.choose(target.peer()) == target.scheme()) {
+        throw new IOException("it " + advice, e);
+      }
       boolean isLate = Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED;
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException(
@@ -170,10 +234,10 @@ public final class BootstrapPort implements AutoCloseable {
     }
   }
 
-  private ManagedChannel dial(String peer) {
-    Endpoint endpoint = Endpoint.parse(peer);
+  private ManagedChannel dial(Target target) {
+    Endpoint endpoint = Endpoint.parse(target.peer());
     return security
-        .dialling(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
+        .dialling(target.scheme(), NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
         .eventLoopGroup(eventLoops)
         .channelType(NioSocketChannel.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, PeerChannels.CONNECT_TIMEOUT_MILLIS)
@@ -239,7 +303,10 @@ public final class BootstrapPort implements AutoCloseable {
 
         @Override
         public void onNext(PeerFrame frame) {
-          noteCaller(frame.getHello().getAddress());
+          String caller = frame.getHello().getAddress();
+          if (noteCaller(caller)) {
+            schemes.greeted(caller, PeerScheme.ofCaller(frame.getHello()));
+          }
           onCompleted();
         }
 

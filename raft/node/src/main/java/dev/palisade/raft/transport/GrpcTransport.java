@@ -18,6 +18,7 @@ import dev.palisade.raft.replica.spi.SnapshotMessage;
 import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.replica.spi.TracedEntry;
 import dev.palisade.raft.replica.spi.Transport;
+import io.grpc.ManagedChannel;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +80,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   private final PeerChannels channels;
   private final LinkIdentity identity;
+  private final LinkSchemes schemes;
   private volatile long folder = Roster.UNKNOWN_FOLDER;
   private final NonMemberAddresses strangers = new NonMemberAddresses();
   private final PeerLink.Shared shared;
@@ -124,11 +127,13 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     EndedPeers endedPeers =
         new EndedPeers(jobs, this::addressOf, inbound::isOpenOf, peer -> gone.accept(peer));
     channels = new PeerChannels(security, eventLoops);
+    schemes = new LinkSchemes(security.rules());
     identity =
         new LinkIdentity(
             addresses.clusterId(),
             addresses.self(),
             addresses.own(),
+            security.rules().own(),
             addresses.featureLevel(),
             () -> folder);
     shared =
@@ -138,6 +143,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     wanted = new TreeSet<>(addresses.peers().keySet());
     logged = Map.copyOf(addresses.peers());
     addresses.peers().forEach(this::open);
+  }
+
+  LinkSchemes schemes() {
+    return schemes;
   }
 
   public CallLinks calls() {
@@ -157,8 +166,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    * Sets the current peers.
    *
    * @param addresses their addresses, without this node's own
+   * @param listed the schemes of those that have URLs
    */
-  public synchronized void reach(Map<NodeId, InetSocketAddress> addresses) {
+  public synchronized void reach(
+      Map<NodeId, InetSocketAddress> addresses, Map<NodeId, PeerScheme> listed) {
+    schemes.list(listed);
     wanted = new TreeSet<>(addresses.keySet());
     logged = Map.copyOf(addresses);
     followMoves();
@@ -186,26 +198,55 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return links.address().equals(inLog) ? announced : inLog;
   }
 
-  /** Opens links to this address unless they exist, and closes those to an earlier address. */
+  /** Links that work keep their scheme: they may have to commit the peer's new URL. */
+  private @Nullable PeerScheme schemeToDial(NodeId node, @Nullable PeerLinks existing) {
+    if (existing == null || !isConnecting) {
+      return schemes.choose(node, null);
+    }
+    return existing.haveFailed() ? schemes.choose(node, existing.seen()) : existing.scheme();
+  }
+
+  private synchronized void adviseOnSchemes() {
+    logged.forEach(
+        (node, address) -> {
+          PeerLinks links = peers.get(node);
+          schemes.advise(
+              node,
+              address.getHostString() + ":" + address.getPort(),
+              links == null ? null : links.seen());
+        });
+  }
+
+  /**
+   * Opens links to this address unless they exist, and closes those with an earlier address or
+   * scheme.
+   */
   private synchronized void open(NodeId node, InetSocketAddress address) {
     PeerLinks before = peers.get(node);
-    if (isClosed || before != null && before.address().equals(address)) {
+    PeerLinks existing = before != null && before.address().equals(address) ? before : null;
+    PeerScheme scheme = schemeToDial(node, existing);
+    if (isClosed || existing != null && existing.scheme() == scheme) {
+      return;
+    }
+    if (scheme == null) {
+      if (before != null) {
+        peers.remove(node);
+        before.close();
+      }
       return;
     }
     PeerLinks peer;
     PeerTraffic traffic = before == null ? new PeerTraffic() : before.traffic();
+    Supplier<ManagedChannel> channel = () -> channels.to(node, address, scheme, traffic);
     try {
       peer =
           new PeerLinks(
               address,
-              new PeerLink(
-                  node, PeerLink.Kind.REPLICATE, channels.to(node, address, traffic), shared),
-              new PeerLink(
-                  node, PeerLink.Kind.HEARTBEAT, channels.to(node, address, traffic), shared),
-              new CallLink(
-                  new PeerLink(
-                      node, PeerLink.Kind.CALLS, channels.to(node, address, traffic), shared)),
-              new SnapshotLink(node, channels.to(node, address, traffic), identity),
+              scheme,
+              new PeerLink(node, PeerLink.Kind.REPLICATE, channel.get(), shared),
+              new PeerLink(node, PeerLink.Kind.HEARTBEAT, channel.get(), shared),
+              new CallLink(new PeerLink(node, PeerLink.Kind.CALLS, channel.get(), shared)),
+              new SnapshotLink(node, channel.get(), identity),
               new Silence(SILENCE_NANOS),
               new AtomicLong(System.nanoTime()),
               traffic);
@@ -443,6 +484,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         });
     forgetStrangers(System.nanoTime());
     followMoves();
+    adviseOnSchemes();
   }
 
   private static void reset(NodeId node, PeerLinks peer, long silentMillis) {

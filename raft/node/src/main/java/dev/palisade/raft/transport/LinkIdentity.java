@@ -10,11 +10,17 @@ import org.jspecify.annotations.Nullable;
  * The identity of this node on a link: creates its Hello and checks that of the peer.
  *
  * @param address where this node listens for its peers, host:port
+ * @param scheme what it speaks there
  * @param featureLevel the highest level that this program supports
  * @param folder the id of this node's data folder
  */
 record LinkIdentity(
-    long clusterId, NodeId self, String address, int featureLevel, LongSupplier folder) {
+    long clusterId,
+    NodeId self,
+    String address,
+    PeerScheme scheme,
+    int featureLevel,
+    LongSupplier folder) {
   /** Version of the peer protocol; it rises with each incompatible change. */
   private static final int PROTOCOL = 1;
 
@@ -29,6 +35,7 @@ record LinkIdentity(
         .setFrom(self.value())
         .setTo(peer)
         .setAddress(address)
+        .setListensWithTls(scheme == PeerScheme.HTTPS)
         .setFeatureLevel(featureLevel)
         .setFolder(folder.getAsLong())
         .build();

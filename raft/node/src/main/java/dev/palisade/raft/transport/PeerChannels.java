@@ -14,9 +14,13 @@ record PeerChannels(PeerSecurity security, EventLoopGroup eventLoops) {
   static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   /** A channel that connects with its first call. */
-  ManagedChannel to(NodeId node, InetSocketAddress address, PeerTraffic traffic) {
+  ManagedChannel to(
+      NodeId node, InetSocketAddress address, PeerScheme scheme, PeerTraffic traffic) {
     return security
-        .dialling(node, NettyChannelBuilder.forAddress(address.getHostString(), address.getPort()))
+        .dialling(
+            node,
+            scheme,
+            NettyChannelBuilder.forAddress(address.getHostString(), address.getPort()))
         .directExecutor()
         .intercept(traffic)
         .eventLoopGroup(eventLoops)

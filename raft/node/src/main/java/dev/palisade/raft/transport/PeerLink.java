@@ -102,6 +102,8 @@ final class PeerLink {
   /** Why there is no link; empty while there is one. */
   private String failure = "";
 
+  private PortAnswer lastAnswer = PortAnswer.NONE;
+
   PeerLink(NodeId peer, Kind kind, ManagedChannel channel, Shared shared) {
     this.peer = peer;
     this.kind = kind;
@@ -188,6 +190,11 @@ final class PeerLink {
 
   LinkErrors errors() {
     return attempts.errors();
+  }
+
+  /** To the open stream, or else to the last one that ended. */
+  synchronized PortAnswer portAnswer() {
+    return open == null ? lastAnswer : PortAnswer.UNDERSTOOD;
   }
 
   boolean isToEarlyPeer() {
@@ -411,6 +418,7 @@ final class PeerLink {
       LOG.info("no link to {}: {}", peer, reason);
     }
     failure = reason;
+    lastAnswer = stream.answer;
     long delay = attempts.failed(stream.cause);
     nextAttempt = shared.timer().schedule(this::connect, delay, TimeUnit.MILLISECONDS);
   }
@@ -426,6 +434,7 @@ final class PeerLink {
     private final long begunNanos = System.nanoTime();
     private @Nullable ClientCallStreamObserver<PeerFrame> requests;
     private volatile Cause cause = Cause.OTHER;
+    private volatile PortAnswer answer = PortAnswer.NONE;
 
     @Override
     public void beforeStart(ClientCallStreamObserver<PeerFrame> requestStream) {
@@ -442,6 +451,9 @@ final class PeerLink {
     @Override
     public void onError(Throwable error) {
       cause = LinkAttempts.causeOf(error);
+      if (answer == PortAnswer.NONE) {
+        answer = PortAnswer.of(error);
+      }
       Status status = Status.fromThrowable(error);
       early.streamEnded(status);
       String description = status.getDescription();
@@ -466,6 +478,7 @@ final class PeerLink {
       ClientCallStreamObserver<PeerFrame> stream = requests;
       if (!saidHello && stream != null) {
         saidHello = true;
+        answer = PortAnswer.UNDERSTOOD;
         stream.onNext(shared.identity().helloTo(peer.value()));
       }
       ready(this);

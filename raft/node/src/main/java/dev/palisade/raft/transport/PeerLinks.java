@@ -3,6 +3,7 @@ package dev.palisade.raft.transport;
 import dev.palisade.raft.detect.LinkErrors;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The links to a peer.
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 record PeerLinks(
     InetSocketAddress address,
+    PeerScheme scheme,
     PeerLink replicate,
     PeerLink heartbeat,
     CallLink calls,
@@ -39,6 +41,16 @@ record PeerLinks(
   /** Whether the peer runs a program from before 0.1.0; see {@link EarlyPeer}. */
   boolean isEarly() {
     return heartbeat.isToEarlyPeer();
+  }
+
+  /** Whether they are down, and have tried to connect. */
+  boolean haveFailed() {
+    return heartbeat.downNanos() > 0 && heartbeat.errors().count() > 0;
+  }
+
+  /** What the peer's port seems to speak; null if nothing shows it. */
+  @Nullable PeerScheme seen() {
+    return heartbeat.portAnswer().suggests(scheme);
   }
 
   void connect() {

@@ -170,18 +170,23 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     @Override
     public void onError(Throwable error) {
       closed = true; // The peer disconnected, and will reconnect by itself.
-      streams.ended(close);
+      forget();
     }
 
     @Override
     public void onCompleted() {
-      streams.ended(close);
+      forget();
       synchronized (answers) {
         if (!closed) {
           closed = true;
           answers.onCompleted();
         }
       }
+    }
+
+    private void forget() {
+      streams.ended(close);
+      transport.schemes().ended(this);
     }
 
     private void takeCalls(NodeId peer, PeerFrame frame) {
@@ -211,6 +216,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       // The other node may know a membership change that this one does not know yet, or the other
       // way round.
       transport.greeted(peer, first.getHello().getAddress());
+      transport.schemes().greeted(this, peer, PeerScheme.ofCaller(first.getHello()));
       streams.greeted(peer, close);
       int level = Math.max(FeatureLevel.OLDEST, first.getHello().getFeatureLevel());
       listener.supports(peer, level);
@@ -222,7 +228,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     private void close(Status status) {
-      streams.ended(close);
+      forget();
       synchronized (answers) {
         if (!closed) {
           closed = true;

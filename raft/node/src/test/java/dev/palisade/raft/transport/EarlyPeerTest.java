@@ -163,7 +163,7 @@ class EarlyPeerTest {
 
     StreamOfPeer() {
       frames.onNext(
-          new LinkIdentity(CLUSTER, PEER, "", 1, () -> Roster.UNKNOWN_FOLDER)
+          new LinkIdentity(CLUSTER, PEER, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER)
               .helloTo(SELF.value()));
     }
 

@@ -11,9 +11,12 @@ import org.junit.jupiter.api.Test;
 class LinkIdentityTest {
   @Test
   void aLinkBeginsOnlyWithAHelloOfThisProtocolToThisNode() {
-    LinkIdentity self = new LinkIdentity(7, new NodeId(1), "one:1", 1, () -> Roster.UNKNOWN_FOLDER);
+    LinkIdentity self =
+        new LinkIdentity(
+            7, new NodeId(1), "one:1", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER);
     Hello hello =
-        new LinkIdentity(7, new NodeId(2), "two:1", 1, () -> Roster.UNKNOWN_FOLDER).greeting(1);
+        new LinkIdentity(7, new NodeId(2), "two:1", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER)
+            .greeting(1);
 
     assertThat(self.defectOf(hello)).isNull();
     assertThat(self.defectOf(PeerFrame.getDefaultInstance())).contains("not HELLO");

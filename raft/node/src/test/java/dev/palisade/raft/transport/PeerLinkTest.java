@@ -267,7 +267,8 @@ class PeerLinkTest {
   }
 
   private PeerLink link(ManagedChannel channel) {
-    LinkIdentity identity = new LinkIdentity(CLUSTER, SELF, "", 1, () -> Roster.UNKNOWN_FOLDER);
+    LinkIdentity identity =
+        new LinkIdentity(CLUSTER, SELF, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER);
     PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, 2_000);
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }

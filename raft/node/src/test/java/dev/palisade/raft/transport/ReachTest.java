@@ -74,7 +74,7 @@ class ReachTest {
       transport.connect();
       awaitHeartbeats(transport, PEER, first);
       int before = first.heartbeatStreams();
-      transport.reach(Map.of(PEER, first.address(), OTHER, second.address()));
+      transport.reach(Map.of(PEER, first.address(), OTHER, second.address()), Map.of());
       awaitHeartbeats(transport, OTHER, second);
       assertThat(first.heartbeatStreams()).as("the link that was there stays").isEqualTo(before);
     }
@@ -86,7 +86,7 @@ class ReachTest {
         GrpcTransport transport = transport(Map.of(PEER, first.address()))) {
       transport.connect();
       awaitHeartbeats(transport, PEER, first);
-      transport.reach(Map.of(PEER, moved.address()));
+      transport.reach(Map.of(PEER, moved.address()), Map.of());
       awaitHeartbeats(transport, PEER, moved);
       await("the old place is left", () -> first.openStreams() == 0);
     }
@@ -97,7 +97,7 @@ class ReachTest {
     try (GrpcTransport transport = transport(Map.of(PEER, first.address()))) {
       transport.connect();
       awaitHeartbeats(transport, PEER, first);
-      transport.reach(Map.of(OTHER, second.address()));
+      transport.reach(Map.of(OTHER, second.address()), Map.of());
       awaitHeartbeats(transport, OTHER, second);
       awaitHeartbeats(transport, PEER, first);
     }
@@ -106,7 +106,7 @@ class ReachTest {
   @Test
   void peersThatAreNamedBeforeTheLinksOpenAreLinkedToThen() {
     try (GrpcTransport transport = transport(Map.of())) {
-      transport.reach(Map.of(PEER, first.address(), OTHER, second.address()));
+      transport.reach(Map.of(PEER, first.address(), OTHER, second.address()), Map.of());
       assertThat(first.openStreams() + second.openStreams()).isZero();
       transport.connect();
       awaitHeartbeats(transport, PEER, first);
@@ -119,7 +119,7 @@ class ReachTest {
     InetSocketAddress bad = InetSocketAddress.createUnresolved("kv_4", 7201);
     try (GrpcTransport transport = transport(Map.of(PEER, first.address(), OTHER, bad))) {
       transport.connect();
-      transport.reach(Map.of(PEER, first.address(), OTHER, bad));
+      transport.reach(Map.of(PEER, first.address(), OTHER, bad), Map.of());
       transport.send(OTHER, new Message.Heartbeat(1, 0, 1));
       awaitHeartbeats(transport, PEER, first);
     }

@@ -95,7 +95,9 @@ class SnapshotLinkTest {
         ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     SnapshotLink link =
         new SnapshotLink(
-            TWO, channel, new LinkIdentity(CLUSTER, ONE, "", 1, () -> Roster.UNKNOWN_FOLDER));
+            TWO,
+            channel,
+            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       link.send(new SnapshotMessage.AskParts("lost"));
       Awaitility.await("the failure")
@@ -121,7 +123,9 @@ class SnapshotLinkTest {
             .build();
     SnapshotLink link =
         new SnapshotLink(
-            TWO, channel, new LinkIdentity(CLUSTER, ONE, "", 1, () -> Roster.UNKNOWN_FOLDER));
+            TWO,
+            channel,
+            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       Server server = two.listen(port);
       for (int i = 0; i < 20; i++) {

@@ -110,6 +110,7 @@ public final class ForcedCluster {
     Charter charter =
         new Charter(node.membership(), "", "recovered as cluster " + node.clusterId());
     try (Founder founder = new Founder(folder, initial, config, true)) {
+      founder.port().expect(known);
       recover(
           old,
           node,

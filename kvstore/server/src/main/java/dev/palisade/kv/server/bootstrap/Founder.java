@@ -19,6 +19,7 @@ import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import dev.palisade.raft.transport.BootstrapPort;
+import dev.palisade.raft.transport.PeerScheme;
 import dev.palisade.raft.transport.PeerSecurity;
 import dev.palisade.tls.Tls;
 import io.netty.channel.EventLoopGroup;
@@ -97,7 +98,11 @@ public final class Founder implements AutoCloseable {
     try {
       port =
           new BootstrapPort(
-              config.listen().peers(), own, hasData, new PeerSecurity(tls, 0), eventLoops);
+              config.listen().peers(),
+              own,
+              hasData,
+              new PeerSecurity(tls, 0, config.security().peerListeners().schemes(), null),
+              eventLoops);
     } catch (IOException | RuntimeException e) {
       EventLoops.end(eventLoops);
       throw e;
@@ -113,7 +118,10 @@ public final class Founder implements AutoCloseable {
 
   /** The version of the etcd whose port for peers is at this {@code HOST:PORT}, if one answers. */
   public Optional<String> etcdVersionAt(String peer) {
-    return EtcdProbe.versionAt(peer, tls);
+    if (port.schemeOf(peer) == PeerScheme.HTTP) {
+      return EtcdProbe.versionAt(peer, null);
+    }
+    return tls == null ? Optional.empty() : EtcdProbe.versionAt(peer, tls);
   }
 
   /**
@@ -124,6 +132,7 @@ public final class Founder implements AutoCloseable {
   public void beginEmpty() throws IOException, InterruptedException {
     NodeId self = initial.self();
     Membership members = initial.members();
+    port.expect(members);
     LOG.info(
         "the data folder is empty; {} the cluster {}",
         initial.isExisting() ? "joining" : "founding",
@@ -148,6 +157,7 @@ public final class Founder implements AutoCloseable {
   public void found(
       Membership members, NodeId self, boolean needsAll, State state, Commitment commitment)
       throws IOException, InterruptedException {
+    port.expect(members);
     Charter charter = new Charter(members, "", state.fingerprint());
     Invariant.check(charter.hasData(), "a state has a fingerprint");
     LOG.info("founding a cluster with the data '{}'", state.fingerprint());

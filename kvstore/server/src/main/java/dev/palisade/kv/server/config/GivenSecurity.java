@@ -85,9 +85,12 @@ record GivenSecurity(GivenSettings settings) {
                 allowed(ConfigKey.PEER_CERT_ALLOWED_HOSTNAME, checksPeers)),
             new Allowed(List.of(), allowed(ConfigKey.CLIENT_CERT_ALLOWED_HOSTNAME, checksClients)),
             settings.isTrue(ConfigKey.ETCD_CERTIFICATES));
+    PeerListeners listeners = PeerListeners.read(settings, forPeers.isPresent());
     return new SecurityConfig(
         forClients,
-        forPeers,
+        forPeers.filter(_ -> !listeners.areAllPlain()),
+        forPeers.filter(_ -> listeners.areAllPlain()),
+        listeners,
         rules,
         settings.isTrue(ConfigKey.INSECURE),
         clients,

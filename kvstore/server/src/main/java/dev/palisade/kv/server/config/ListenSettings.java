@@ -22,7 +22,8 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   private static final int MOST_ADDRESSES = 16;
 
   Listen read() {
-    List<InetSocketAddress> peers = list(ConfigKey.LISTEN_PEERS, PortUrl::withAnyPort);
+    List<InetSocketAddress> peers =
+        list(ConfigKey.LISTEN_PEERS, each -> PeerListeners.parse(each, false).address());
     Listen listen =
         new Listen(
             peers.isEmpty() ? List.of(own.peers()) : peers,

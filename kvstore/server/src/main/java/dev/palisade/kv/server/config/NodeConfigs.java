@@ -3,6 +3,7 @@ package dev.palisade.kv.server.config;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig.Limits;
 import dev.palisade.raft.runtime.NodeConfig;
+import dev.palisade.raft.transport.PeerScheme;
 import dev.palisade.raft.transport.PeerSecurity;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 public final class NodeConfigs {
   private NodeConfigs() {}
 
-  public static NodeConfig of(ServerConfig config, PeerSecurity security) {
+  public static NodeConfig of(ServerConfig config, NodeTls tls) {
     Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
     config.cluster().members().forEach(member -> peers.put(member.id(), member.peers()));
     return new NodeConfig(
@@ -20,7 +21,11 @@ public final class NodeConfigs {
         config.self(),
         peers,
         config.listen().peers(),
-        security,
+        new PeerSecurity(
+            tls.peers() == null ? tls.dialling() : tls.peers(),
+            config.clusterId(),
+            config.security().peerListeners().schemes(),
+            PeerScheme.of(config.own().address())),
         config.cluster().initialMembership(),
         new NodeConfig.Log(
             config.data().resolve("log"),

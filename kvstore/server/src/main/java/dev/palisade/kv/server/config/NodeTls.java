@@ -16,9 +16,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The certificates of a node. A side without TLS is null; sides with the same files share one. */
-public record NodeTls(@Nullable Tls clients, @Nullable Tls peers) {
+/**
+ * The certificates of a node. A side without TLS is null; sides with the same files share one.
+ *
+ * @param dialling for https peers, while no port for peers has TLS
+ */
+public record NodeTls(@Nullable Tls clients, @Nullable Tls peers, @Nullable Tls dialling) {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
+
   /** Longer than a process runs: each start makes a new one. */
   private static final Duration SELF_SIGNED_LIFE = Duration.ofDays(3_650);
 
@@ -30,7 +38,8 @@ public record NodeTls(@Nullable Tls clients, @Nullable Tls peers) {
         clients,
         security.peerTls().equals(security.clientTls())
             ? clients
-            : side(security.peerTls(), config));
+            : side(security.peerTls(), config),
+        forDialling(security));
   }
 
   /** Only those for clients. */
@@ -45,12 +54,24 @@ public record NodeTls(@Nullable Tls clients, @Nullable Tls peers) {
 
   /** Only those for peers, for a node that has no ids yet. */
   public static @Nullable Tls forBootstrap(SecurityConfig security) throws IOException {
-    return read(security.peerTls(), security.rules(), null);
+    return security.hasPeerTls()
+        ? read(security.peerTls(), security.rules(), null)
+        : forDialling(security);
+  }
+
+  /** A node without an https peer serves without these files. */
+  private static @Nullable Tls forDialling(SecurityConfig security) {
+    try {
+      return read(security.diallingTls(), security.rules(), null);
+    } catch (IOException e) {
+      LOG.warn("this node cannot dial peers with TLS: {}", e.getMessage());
+      return null;
+    }
   }
 
   /** Each once. */
   public List<Tls> all() {
-    return Stream.of(clients, peers).filter(Objects::nonNull).distinct().toList();
+    return Stream.of(clients, peers, dialling).filter(Objects::nonNull).distinct().toList();
   }
 
   /** The last moment at which all are valid; empty without TLS. */

@@ -10,11 +10,14 @@ import java.util.Optional;
  * @param clientTls the files for clients and operators; {@link TlsFiles#NONE} for a self-signed
  *     certificate; empty for no TLS
  * @param peerTls the same for peers
+ * @param diallingTls in its place if no port for peers has TLS; for dialling peers that have
  * @param isOpen whether other machines may connect if there is no TLS
  */
 public record SecurityConfig(
     Optional<TlsFiles> clientTls,
     Optional<TlsFiles> peerTls,
+    Optional<TlsFiles> diallingTls,
+    PeerListeners peerListeners,
     TlsRules rules,
     boolean isOpen,
     Clients clients,

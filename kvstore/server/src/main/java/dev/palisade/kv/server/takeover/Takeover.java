@@ -126,6 +126,7 @@ public final class Takeover {
   /** Makes the folder that of a node. It waits for the other members for as long as that takes. */
   public void run(Founder founder, StorageSettings storage) throws InterruptedException {
     founder.port().serve(this::answer);
+    end.getMembersList().forEach(each -> founder.port().expect(each.getPeerUrlsList()));
     WriteRoom room = new WriteRoom(storage);
     try {
       agree(new FormerPeers(end, founder.port()::call), founder::etcdVersionAt, room);

@@ -58,7 +58,7 @@ class CertificateWatchTest {
             TlsFiles.ofFolder(folder),
             TlsRules.STRICT,
             new NodeIdentity(CertificateName.ofNode(7, 1), HOST, HOST))) {
-      new CertificateWatch(new NodeTls(tls, tls), () -> members > 1, checks::add).look();
+      new CertificateWatch(new NodeTls(tls, tls, null), () -> members > 1, checks::add).look();
     }
     return checks.getFirst();
   }
