@@ -62,7 +62,8 @@ public final class DryRun {
             findings.attempt(this::ownMember).orElse(ANY_MEMBER));
     ServerConfig config = flags.validPart(ids, ProcessMemory.ofThisJvm()).orElse(null);
     boolean hasClientFiles = canRead(SecurityFlags.OF_CLIENTS);
-    boolean hasPeerFiles = canRead(SecurityFlags.OF_PEERS);
+    boolean hasPeerFiles =
+        (config == null || config.security().hasPeerTls()) && canRead(SecurityFlags.OF_PEERS);
     if (config != null) {
       checkCertificates(config, hasClientFiles, hasPeerFiles);
       findings.check(() -> Exposure.check(config));

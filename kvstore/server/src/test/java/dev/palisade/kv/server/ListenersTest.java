@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdServices;
+import dev.palisade.kv.server.takeover.Preflight;
 import dev.palisade.proto.etcd.ClusterGrpc;
 import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.kv.NodeGrpc;
@@ -208,12 +209,16 @@ class ListenersTest {
     assertThatIOException()
         .isThrownBy(() -> MetricsPort.open(config))
         .withMessageContaining("in use");
+    assertThatIOException()
+        .isThrownBy(() -> Preflight.requireFreePorts(config.listen()))
+        .withMessageContaining("cannot listen on " + socket);
     assertThat(get(probes, "/livez")).startsWith("HTTP/1.1 200");
     assertThat(get(socket, "/version")).contains("etcdserver");
     assertThat(get(socket, "/v2/keys/a")).contains(" 404 ", "there is no v2 API");
 
     nodes.removeLast().stop();
     assertThat(socket).doesNotExist();
+    Preflight.requireFreePorts(config.listen());
     Files.writeString(probes, "kept");
     assertThatIOException()
         .isThrownBy(() -> MetricsPort.open(config))

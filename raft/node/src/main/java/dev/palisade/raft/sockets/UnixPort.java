@@ -56,6 +56,16 @@ public class UnixPort extends AbstractNioMessageChannel implements ServerChannel
     }
   }
 
+  /** Fails unless a port could listen there now. */
+  public static void requireFree(UnixDomainSocketAddress socket) throws IOException {
+    try (ServerSocketChannel port = open()) {
+      claim(port, socket);
+      Files.delete(socket.getPath());
+    } catch (IOException e) {
+      throw new IOException("cannot listen on %s: %s".formatted(socket, e.getMessage()));
+    }
+  }
+
   private static ServerSocketChannel open() {
     try {
       return ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -64,16 +74,21 @@ public class UnixPort extends AbstractNioMessageChannel implements ServerChannel
     }
   }
 
-  /** A killed process leaves its socket behind. */
   @Override
   protected void doBind(SocketAddress address) throws IOException {
     UnixDomainSocketAddress socket = (UnixDomainSocketAddress) address;
+    claim(javaChannel(), socket);
+    bound = socket;
+  }
+
+  /** A killed process leaves its socket behind. */
+  private static void claim(ServerSocketChannel port, UnixDomainSocketAddress socket)
+      throws IOException {
     requireNoOtherFile(socket.getPath());
     if (Files.exists(socket.getPath()) && isAbandoned(socket)) {
       Files.delete(socket.getPath());
     }
-    javaChannel().bind(socket, NetUtil.SOMAXCONN);
-    bound = socket;
+    port.bind(socket, NetUtil.SOMAXCONN);
   }
 
   private static boolean isAbandoned(UnixDomainSocketAddress socket) throws IOException {

@@ -82,7 +82,7 @@ public final class Preflight {
     Stream.of(listen.clients(), listen.admin()).flatMap(Stream::ofNullable).forEach(ports::add);
     for (SocketAddress port : ports) {
       if (port instanceof UnixDomainSocketAddress file) {
-        UnixPort.requireNoOtherFile(file.getPath());
+        UnixPort.requireFree(file);
         continue;
       }
       try (Socket socket = new Socket()) {
