@@ -64,7 +64,7 @@ class InterruptedTakeoverIT {
                 "-rm",
                 "sh",
                 "-c",
-                "mount -t tmpfs -o size=96m none \"$0\" && echo && exec cat",
+                "mount -t tmpfs -o size=360m none \"$0\" && echo && exec cat",
                 mount.toString())
             .start();
     try {
@@ -142,7 +142,7 @@ class InterruptedTakeoverIT {
               () -> {
                 assertThatThrownBy(
                         () -> {
-                          for (int i = 0; i < 100; i++) {
+                          for (int i = 0; i < 400; i++) {
                             filler.write(zeros);
                           }
                         })

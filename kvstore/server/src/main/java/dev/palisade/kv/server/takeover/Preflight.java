@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +71,9 @@ public final class Preflight {
         Takeover.requireBothParts(folder);
         checkMembers(logEnd(), warnings);
       }
+    } catch (AccessDeniedException e) {
+      warnings.accept(
+          "this user cannot read %s, so etcd's data is not checked".formatted(e.getFile()));
     } catch (TakeoverException e) {
       errors.accept(String.valueOf(e.getMessage()));
     }
@@ -83,6 +87,11 @@ public final class Preflight {
     for (SocketAddress port : ports) {
       if (port instanceof UnixDomainSocketAddress file) {
         UnixPort.requireFree(file);
+        if (file.getPath().toAbsolutePath().getParent() instanceof Path parent
+            && !Files.isWritable(parent)) {
+          throw new IOException(
+              "cannot listen on %s: its folder is missing or read-only".formatted(file));
+        }
         continue;
       }
       try (Socket socket = new Socket()) {

@@ -126,7 +126,7 @@ class TakeoverTest {
     freeBytes = 100 << 20;
 
     assertThat(member.giveUp(assertThrows(TakeoverException.class, () -> step(member))))
-        .hasMessageContainingAll("the disk lacks 160 MiB", "etcd can still start here");
+        .hasMessageContainingAll("the disk lacks 224 MiB", "etcd can still start here");
     assertThat(DurableFiles.names(root.resolve("restored/a"))).containsExactly("member");
   }
 
@@ -156,7 +156,7 @@ class TakeoverTest {
     assertThat(found)
         .hasSize(3)
         .asString()
-        .contains("needs the name", "lacks about 161 MiB", "is damaged at byte");
+        .contains("needs the name", "lacks about 225 MiB", "is damaged at byte");
   }
 
   @Test
