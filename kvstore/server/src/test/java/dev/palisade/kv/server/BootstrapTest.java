@@ -215,6 +215,11 @@ class BootstrapTest {
     a.listenWithCertificate("https://" + a.peer + ",http://" + plainPort);
     b.listenWithCertificate("http://" + b.peer);
     Future<ServerConfig> first = a.start(false, a, b);
+    Awaitility.await("the founder's ports")
+        .atMost(Duration.ofSeconds(60))
+        .ignoreException(StatusRuntimeException.class)
+        .until(() -> clusterIdInPlainTextAt(plainPort) == 0);
+    assertThatThrownBy(() -> clusterIdInPlainTextAt(a.peer)).hasMessageStartingWith("UNAVAILABLE");
     long clusterId = b.start(false, a, b).get().clusterId();
     first.get();
     a.put();
