@@ -50,7 +50,8 @@ final class KeysHash {
         },
         () -> {
           call.release();
-          then.accept((int) checksum.getValue());
+          // That of no keys is 0, which JSON leaves out and clients take for a missing hash.
+          then.accept((int) Math.max(1, checksum.getValue()));
         },
         why -> call.fail(EtcdErrors.own(Status.UNAVAILABLE, why)));
   }

@@ -57,6 +57,11 @@ class EtcdMembersTest {
         .isNotEqualTo(hashOf(ahead, revision + 1));
   }
 
+  @Test
+  void anEmptyStoreHasAHash() {
+    assertThat(hashOf(node, 0)).isNotZero();
+  }
+
   private static long write(OneEtcdNode to, String key, int valueBytes) {
     return KVGrpc.newBlockingStub(to.channel())
         .put(put(key, "v".repeat(valueBytes)).build())
