@@ -12,9 +12,7 @@ import dev.palisade.kv.state.store.RevisionJump;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.log.LogInspection;
 import dev.palisade.raft.log.LoggedMembership;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.ClusterIds;
 import dev.palisade.raft.replica.bootstrap.Identity;
@@ -81,11 +79,9 @@ public final class ForcedCluster {
     if (idle.isPresent()) {
       return "force-new-cluster has no effect: " + idle.get();
     }
-    LogIdentity old = LogInspection.identityOf(new ReadOnlyDisk(data.resolve("log")));
-    Optional<Membership> known = recordedMembers();
-    if (old != null && known.isPresent()) {
-      requireNone(peersOf(old.node(), known.get()).stream().filter(RollCall::listens).toList());
-    }
+    Identity old = NodeFolder.identityIn(data);
+    requireNone(
+        peersOf(old.self(), membersKnownTo(old)).stream().filter(RollCall::listens).toList());
     return "force-new-cluster makes this member a new cluster of one, and keeps its old data in %s; writes that never reached it are lost"
         .formatted(files.kept());
   }
@@ -105,7 +101,7 @@ public final class ForcedCluster {
     }
     etcd.reserveForNode();
     Identity old = folder.identity();
-    Membership known = recordedMembers().orElse(old.initial());
+    Membership known = membersKnownTo(old);
     NewNode node = successorOf(old.self(), known);
     Charter charter =
         new Charter(node.membership(), "", "recovered as cluster " + node.clusterId());
@@ -182,10 +178,11 @@ public final class ForcedCluster {
         Continuation.NEW_EPOCH);
   }
 
-  /** That of the log; or else, as after a snapshot from the leader, that of the state. */
-  private Optional<Membership> recordedMembers() throws IOException {
+  /** The log lacks them after a snapshot from the leader, and the state does in a young cluster. */
+  private Membership membersKnownTo(Identity old) throws IOException {
     return LoggedMembership.latest(new ReadOnlyDisk(data.resolve("log")))
-        .or(() -> LastMembership.in(data.resolve("state")));
+        .or(() -> LastMembership.in(data.resolve("state")))
+        .orElse(old.initial());
   }
 
   private static List<String> peersOf(NodeId self, Membership members) {

@@ -89,6 +89,13 @@ public final class NodeFolder implements AutoCloseable {
 
   /** The identity of the node. A restore records none, but its log and its snapshot tell. */
   public Identity identity() throws IOException {
+    return identityIn(data);
+  }
+
+  /** The same without the lock, so the node may be running. */
+  static Identity identityIn(Path data) throws IOException {
+    Path log = data.resolve("log");
+    Path identity = data.resolve("bootstrap/identity");
     LogIdentity logged = LogInspection.identityOf(new ReadOnlyDisk(log));
     byte[] bytes = read(identity);
     Identity stored = bytes == null ? null : BootstrapCodec.identityOf(bytes);
@@ -96,7 +103,7 @@ public final class NodeFolder implements AutoCloseable {
         && (logged == null || logged.equals(new LogIdentity(stored.clusterId(), stored.self())))) {
       return stored;
     }
-    Optional<Membership> members = members();
+    Optional<Membership> members = membersIn(data);
     if (logged == null || members.isEmpty()) {
       throw new BootstrapException(
           "neither %s nor %s says which member this is. %s"
@@ -107,7 +114,12 @@ public final class NodeFolder implements AutoCloseable {
 
   /** The last configuration that the log had, or else that of the newest snapshot. */
   public Optional<Membership> members() throws IOException {
-    return LoggedMembership.recorded(new ReadOnlyDisk(log)).or(() -> LastMembership.in(state));
+    return membersIn(data);
+  }
+
+  private static Optional<Membership> membersIn(Path data) throws IOException {
+    return LoggedMembership.recorded(new ReadOnlyDisk(data.resolve("log")))
+        .or(() -> LastMembership.in(data.resolve("state")));
   }
 
   @Override

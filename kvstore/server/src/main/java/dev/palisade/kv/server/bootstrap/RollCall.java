@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds the former peers that still run, from its creation on. One thread asks. */
-final class RollCall {
+public final class RollCall {
   private static final int CONNECT_MILLIS = 2_000;
 
   private final Founder founder;
@@ -53,7 +53,8 @@ final class RollCall {
     return answers;
   }
 
-  static boolean listens(String peer) {
+  /** Whether anything accepts a connection at this {@code HOST:PORT}. */
+  public static boolean listens(String peer) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       Endpoint endpoint = Endpoint.parse(peer);
       socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
