@@ -48,6 +48,7 @@ public final class ForeignState {
 
   private final ForeignHistory history;
   private Batch batch = new Batch();
+  private long importedRevision;
 
   /**
    * @param oldestRevision the first that stays readable; 1 for the whole history
@@ -61,10 +62,21 @@ public final class ForeignState {
     position.appliedTerm = TERM;
     position.revision = revision;
     if (oldestRevision > 1) {
+      importedRevision = oldestRevision;
       position.compactedRevision = oldestRevision;
       position.sweptRevision = oldestRevision;
       position.compactedHlc = ForeignHistory.hlcOf(oldestRevision);
     }
+  }
+
+  /**
+   * For a history whose oldest revision has changed nothing. A watch may then start at it, as after
+   * a compaction through etcd's API.
+   */
+  public static ForeignState afterBump(Store empty, long oldestRevision, long revision) {
+    ForeignState state = new ForeignState(empty, oldestRevision - 1, revision);
+    state.importedRevision = 0;
+    return state;
   }
 
   /** Adds a lease, once. */
@@ -89,7 +101,7 @@ public final class ForeignState {
     Findings findings = countNewestVersions();
     leases.write(batch);
     byte[] imported = new byte[Long.BYTES];
-    BigEndian.putLong(imported, 0, position.compactedRevision);
+    BigEndian.putLong(imported, 0, importedRevision);
     batch.put(Layout.IMPORTED_KEY, imported);
     new MembershipRow(hash).inherit(FeatureLevel.IN_PLACE, batch);
     batch.put(Layout.POSITION_KEY, position.row(hash));

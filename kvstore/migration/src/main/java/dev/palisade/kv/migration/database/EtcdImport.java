@@ -115,7 +115,10 @@ public final class EtcdImport {
               .formatted(survey.oldestRevision(), survey.whyShortened()));
     }
     try {
-      ForeignState state = new ForeignState(empty, survey.oldestRevision(), survey.revision());
+      ForeignState state =
+          survey.isBumped()
+              ? ForeignState.afterBump(empty, survey.oldestRevision(), survey.revision())
+              : new ForeignState(empty, survey.oldestRevision(), survey.revision());
       leases.forEach(state::lease);
       policy.ifPresent(state::access);
       converted = 0;

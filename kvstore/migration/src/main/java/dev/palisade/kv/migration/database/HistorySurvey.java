@@ -25,6 +25,7 @@ public final class HistorySurvey {
   private final Map<HashCode, String> excesses = new LinkedHashMap<>();
 
   private boolean hasTooManyExcesses;
+  private boolean isBumped;
   private long revision;
   private long oldest;
   private long withoutChanges;
@@ -43,6 +44,7 @@ public final class HistorySurvey {
 
   public void add(Version change) {
     changes++;
+    isBumped |= change.key().length == 0 && change.modRevision() == oldest;
     if (change.modRevision() > revision) {
       withoutChanges += change.modRevision() - revision - 1;
       revision = change.modRevision();
@@ -78,6 +80,7 @@ public final class HistorySurvey {
   private void shortenTo(long later, String why) {
     if (later > oldest) {
       oldest = later;
+      isBumped = false;
       withoutChanges = 0;
       whyShortened = why;
     }
@@ -91,6 +94,11 @@ public final class HistorySurvey {
   /** The first revision that stays readable. */
   long oldestRevision() {
     return oldest;
+  }
+
+  /** Whether the oldest revision is the mark that etcd's {@code --bump-revision} leaves. */
+  boolean isBumped() {
+    return isBumped;
   }
 
   long changes() {

@@ -100,7 +100,12 @@ class EtcdImportTest {
   void aBumpedRevisionStays() throws IOException {
     KvStateMachine state = convert(resource("etcd-3.5-bumped"));
 
-    assertThat(state.revision()).isEqualTo(1_000_000_017).isEqualTo(state.compactedRevision());
+    assertThat(state.revision()).isEqualTo(1_000_000_017);
+    assertThat(state.compactedRevision())
+        .as("a watch may start at the bump")
+        .isEqualTo(1_000_000_016);
+    assertThat(state.importedRevision()).isZero();
+    assertThat(events(state, state.revision(), state.revision())).isEmpty();
     assertThat(get(state, "a", state.revision())).isEqualTo("a=3 c2 m8 v3 l0");
     assertThat(warnings).isEmpty();
   }
