@@ -28,6 +28,7 @@ import dev.palisade.kv.server.disk.SpaceWatch;
 import dev.palisade.kv.server.etcd.EtcdPort;
 import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.etcd.EtcdServices;
+import dev.palisade.kv.server.etcd.HealthReads;
 import dev.palisade.kv.server.etcd.StartGate;
 import dev.palisade.kv.server.eviction.EvictionHook;
 import dev.palisade.kv.server.observe.AnomalyWatch;
@@ -260,7 +261,7 @@ public final class PalisadeServer implements AutoCloseable {
             state::machine,
             leadership,
             new ClientScheduler(clientThread));
-    return new EtcdProbes(served, node.replica(), figures, gate);
+    return new EtcdProbes(served, node.replica(), figures, gate, new HealthReads(served));
   }
 
   private EtcdPort etcdPort(

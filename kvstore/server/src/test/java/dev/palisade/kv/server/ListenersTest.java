@@ -114,6 +114,21 @@ class ListenersTest {
   }
 
   @Test
+  void healthFailsAsSoonAsNoMajorityAnswers() throws Exception {
+    members += ";2=" + address() + "," + address();
+    start(config(1, "listen-metrics", metrics));
+    start(config(2));
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> get(metrics + "/health").startsWith("200"));
+
+    nodes.removeLast().stop();
+
+    assertThat(get(metrics + "/health")).startsWith("503");
+    assertThat(get(metrics + "/health?serializable=true")).startsWith("200");
+  }
+
+  @Test
   void eachUrlHasItsOwnSchemeAndTheMetricsPortServesNothingElse() throws Exception {
     CertificateFolder certificates =
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));

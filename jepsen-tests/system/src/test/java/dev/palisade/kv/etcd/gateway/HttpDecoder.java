@@ -28,6 +28,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import java.io.InputStream;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -53,7 +54,8 @@ public final class HttpDecoder implements Decoder {
       new Gateway(
           SERVICES.stream().map(this::answering).toList(),
           ServerInterceptors::useInputStreamMessages,
-          new Probes(() -> true, () -> false, List::of, List::of, null),
+          new Probes(
+              () -> CompletableFuture.completedFuture(true), () -> false, List::of, List::of, null),
           ClientLimits.STANDARD.requests());
   private int openCalls;
   private int requests;

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the pages for health checks say about a node. Everybody who can connect may read them.
  *
+ * @param canRead finds out whether a linearizable read succeeds
  * @param isFull whether it refuses new data
  * @param live the checks whose failure a restart could mend
  * @param ready the checks whose failure should keep clients away
  * @param metrics makes that page on another thread; null if it is not shown
  */
 public record Probes(
-    BooleanSupplier hasLeader,
+    Supplier<CompletableFuture<Boolean>> canRead,
     BooleanSupplier isFull,
     Supplier<List<Check>> live,
     Supplier<List<Check>> ready,
@@ -33,7 +34,7 @@ public record Probes(
 
   /** Adds the pages to a port. */
   public void addTo(Routes routes) {
-    routes.at("/health", this::health);
+    routes.later("/health", this::health);
     addChecks("/livez", live, routes);
     addChecks("/readyz", ready, routes);
     if (metrics != null) {
@@ -41,13 +42,16 @@ public record Probes(
     }
   }
 
-  private Page health(Request request) {
-    String reason = "";
+  private CompletableFuture<Page> health(Request request) {
     if (isFull.getAsBoolean() && !request.asks("exclude=NOSPACE")) {
-      reason = "ALARM NOSPACE";
-    } else if (!hasLeader.getAsBoolean() && !request.asks("serializable=true")) {
-      reason = "RAFT NO LEADER";
+      return CompletableFuture.completedFuture(healthPage("ALARM NOSPACE"));
     }
+    return request.asks("serializable=true")
+        ? CompletableFuture.completedFuture(healthPage(""))
+        : canRead.get().thenApply(hasRead -> healthPage(hasRead ? "" : "RAFT NO LEADER"));
+  }
+
+  private static Page healthPage(String reason) {
     return Page.json(
         reason.isEmpty() ? 200 : 503,
         "{\"health\":\"%b\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason));

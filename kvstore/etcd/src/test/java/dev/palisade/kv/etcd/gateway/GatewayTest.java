@@ -32,6 +32,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -58,7 +59,7 @@ class GatewayTest {
                       ServerInterceptors.intercept(
                           ServerInterceptors.useInputStreamMessages(service), new Guard()),
                   new Probes(
-                      () -> hasLeader,
+                      () -> CompletableFuture.completedFuture(hasLeader),
                       () -> false,
                       List::of,
                       () -> List.of(new Probes.Check("linearizable_read", List.of("leader"))),

@@ -20,13 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Groups the health checks of a node under the names of etcd's. Thread-safe. */
-public record EtcdProbes(EtcdNode node, Replica<?> replica, ServerFigures figures, StartGate gate) {
+public record EtcdProbes(
+    EtcdNode node,
+    Replica<?> replica,
+    ServerFigures figures,
+    StartGate gate,
+    HealthReads healthReads) {
   private static final List<String> NOT_STARTED = List.of("started");
 
   /** A node that starts, converts data or repairs itself is alive, and not ready. */
   public static final Probes STARTING =
       new Probes(
-          () -> false,
+          () -> CompletableFuture.completedFuture(false),
           () -> false,
           () -> List.of(serializable(List.of())),
           () -> withRole(reads(NOT_STARTED, NOT_STARTED), NOT_STARTED),
@@ -34,13 +39,13 @@ public record EtcdProbes(EtcdNode node, Replica<?> replica, ServerFigures figure
 
   /** For {@code etcd-pages=basic}: a learner is ready, because it serves clients. */
   public Probes basic() {
-    return new Probes(this::hasLeader, this::isFull, this::live, this::ready, null);
+    return new Probes(this::canRead, this::isFull, this::live, this::ready, null);
   }
 
   /** For {@code etcd-pages=all}. */
   public Probes all(Supplier<@Nullable Scrapes> scrapes) {
     return new Probes(
-        this::hasLeader,
+        this::canRead,
         this::isFull,
         this::live,
         () ->
@@ -63,8 +68,10 @@ public record EtcdProbes(EtcdNode node, Replica<?> replica, ServerFigures figure
         : scrapes.inTurn(request.header("Accept")).exceptionally(_ -> refusal);
   }
 
-  private boolean hasLeader() {
-    return gate.isOpen() && node.leadership().isKnown();
+  private CompletableFuture<Boolean> canRead() {
+    return gate.isOpen() && node.leadership().isKnown()
+        ? healthReads.attempt()
+        : CompletableFuture.completedFuture(false);
   }
 
   private boolean isFull() {

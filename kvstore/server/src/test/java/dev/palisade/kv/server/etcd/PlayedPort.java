@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,9 @@ final class PlayedPort implements Scheduler, AutoCloseable {
             return next.startCall(call, headers);
           }
         };
-    Probes probes = new Probes(() -> true, () -> false, List::of, List::of, null);
+    Probes probes =
+        new Probes(
+            () -> CompletableFuture.completedFuture(true), () -> false, List::of, List::of, null);
     etcd =
         new EtcdPort(
             List.of(
