@@ -201,6 +201,19 @@ class BootstrapTest {
   }
 
   @Test
+  void aDryRunKnowsTheFoundersBeforeTheLogNamesThem() throws Exception {
+    Future<ServerConfig> other = a.start(false, a, b);
+    b.start(false, a, b).get();
+    other.get();
+    a.stop();
+    DurableFiles.delete(a.data().resolve("state"));
+    DurableFiles.delete(a.data().resolve("log"));
+    DurableFiles.createFolder(a.data().resolve("log"));
+
+    assertThatThrownBy(a::preview).hasMessageContaining("answers at " + b.peer);
+  }
+
+  @Test
   void aMemberThatBeganEmptyWithTheFlagIgnoresItLater() throws Exception {
     a.forces = true;
     long founded = a.start(false, a).get().clusterId();

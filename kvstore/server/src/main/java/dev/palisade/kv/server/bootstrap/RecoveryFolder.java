@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The entries of a data folder that a {@link ForcedCluster} uses. Whoever changes them holds the
+ * The entries of a data folder that a {@link ForcedCluster} uses. A change needs the lock of the
  * {@link NodeFolder}.
  *
  * <pre>

@@ -4,16 +4,15 @@ import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.migration.log.EtcdLog;
 import dev.palisade.kv.migration.rules.TakeoverRules;
+import dev.palisade.kv.server.bootstrap.RollCall;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.config.StorageSettings;
 import dev.palisade.proto.etcd.takeover.FormerMember;
 import dev.palisade.proto.etcd.takeover.LogEnd;
-import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.sockets.BindAddress;
 import dev.palisade.raft.sockets.UnixPort;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what would stop a takeover. It only reads the data folder, so etcd may be running. */
 public final class Preflight {
-  private static final int CONNECT_MILLIS = 2_000;
+
   private static final int LOG_ATTEMPTS = 3;
 
   private final EtcdFolder folder;
@@ -155,7 +154,7 @@ public final class Preflight {
               .formatted(member.getId());
       if (member.getName().isEmpty()) {
         errors.accept("etcd's member at %s has never started; %s".formatted(address, advice));
-      } else if (!address.isEmpty() && !listens(Endpoint.parse(address))) {
+      } else if (!address.isEmpty() && !RollCall.listens(address)) {
         warnings.accept(
             "etcd's member '%s' does not answer at %s; %s"
                 .formatted(member.getName(), address, advice));
@@ -164,15 +163,6 @@ public final class Preflight {
     Takeover.membersOf(log);
     if (log.getMembersList().stream().noneMatch(each -> each.getId() == log.getMember())) {
       errors.accept(TakeoverRules.NO_MEMBER);
-    }
-  }
-
-  private static boolean listens(Endpoint peer) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
     }
   }
 }

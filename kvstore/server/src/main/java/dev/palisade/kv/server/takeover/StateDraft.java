@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The finished state of the node, which only has to move into place. Each start builds it anew.
+ * The finished state of the node, which only has to move into place. Each start builds it again.
  *
  * @param leaseBytes to record the ends of all leases
  * @param digest at the revision of the member's own data; null if there is nothing to compare
