@@ -36,7 +36,8 @@ final class ProcessEtcd implements dev.palisade.kv.etcd.call.Scheduler {
             edge,
             process::machine,
             leadership,
-            this);
+            this,
+            false);
     List<BindableService> services =
         List.of(
             new EtcdKv(served),

@@ -256,7 +256,14 @@ public final class OneEtcdNode implements Scheduler {
   private List<BindableService> services() {
     EtcdNode served =
         new EtcdNode(
-            7, () -> 1, node.replica::membership, node.edge, node::machine, node.leadership, this);
+            7,
+            () -> 1,
+            node.replica::membership,
+            node.edge,
+            node::machine,
+            node.leadership,
+            this,
+            false);
     var noFiles =
         new EtcdMaintenance.Storage(
             Runnable::run, caller -> caller.onError(Status.UNIMPLEMENTED.asException()));

@@ -260,7 +260,8 @@ public final class PalisadeServer implements AutoCloseable {
             edge,
             state::machine,
             leadership,
-            new ClientScheduler(clientThread));
+            new ClientScheduler(clientThread),
+            config.etcd().isStrict());
     return new EtcdProbes(served, node.replica(), figures, gate, new HealthReads(served));
   }
 

@@ -145,6 +145,7 @@ public final class Space {
   /** Of all puts so far. They arrive faster than the usage is measured. */
   private final AtomicLong admittedBytes = new AtomicLong();
 
+  private volatile boolean hasRefused;
   private final AtomicBoolean largePutWaits = new AtomicBoolean();
   private final AtomicInteger looksToSeeCompaction = new AtomicInteger();
 
@@ -228,6 +229,15 @@ public final class Space {
   /** What is accepted now. */
   public Level level() {
     return view.level().orWorse(ofMajority);
+  }
+
+  /** Whether a command was refused for lack of room since {@link #forgetRefusals}. */
+  public boolean hasRefused() {
+    return hasRefused;
+  }
+
+  public void forgetRefusals() {
+    hasRefused = false;
   }
 
   /** What this node's disk alone would accept. */
@@ -314,6 +324,7 @@ public final class Space {
   }
 
   private Error noRoom(String which) {
+    hasRefused = true;
     return WireErrors.diskFull(
         "this node has no room for new data%s: %s; delete keys and compact, or give it more room"
             .formatted(which, describe()),

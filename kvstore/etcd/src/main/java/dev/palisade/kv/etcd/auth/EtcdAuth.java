@@ -282,7 +282,7 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
   public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> observer) {
     edit(
         new EtcdCall<>(node, observer),
-        listing -> RoleEdits.add(listing, request.getName()),
+        listing -> RoleEdits.add(listing, request.getName(), node.isStrict()),
         header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
   }
 

@@ -15,14 +15,22 @@ import dev.palisade.proto.kv.ChangeAccessRequest;
  * Scripts for etcd add it and give it permissions, so those calls succeed and change nothing.
  */
 final class RoleEdits {
+  /** A hidden role without rights. A strict node makes it when a client adds root. */
+  static final String ROOT_ADDED = "palisade/etcd-root-added";
+
   private RoleEdits() {}
 
-  static Step add(Listing listing, String name) {
+  static Step add(Listing listing, String name, boolean isStrict) {
     if (name.isEmpty()) {
       return new Step.Refused(AuthError.NO_ROLE_NAME);
     }
     if (name.equals(ROOT)) {
-      return Step.DONE;
+      if (!isStrict) {
+        return Step.DONE;
+      }
+      return listing.isEnforced()
+          ? new Step.Refused(AuthError.ROLE_EXISTS)
+          : add(listing, ROOT_ADDED, true);
     }
     return listing.role(name) == null
         ? put(AccessRole.newBuilder().setName(name).build())
@@ -72,7 +80,8 @@ final class RoleEdits {
         .filter(user -> user.getRolesList().contains(ROOT))
         .findFirst()
         .<Step>map(user -> new Step.Prepare(UserEdits.take(user, ROOT)))
-        .orElse(Step.DONE);
+        .orElseGet(
+            () -> listing.role(ROOT_ADDED) == null ? Step.DONE : delete(listing, ROOT_ADDED));
   }
 
   private static Step put(AccessRole role) {

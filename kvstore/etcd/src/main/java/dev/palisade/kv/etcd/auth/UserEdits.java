@@ -33,7 +33,11 @@ final class UserEdits {
 
   /** The roles that a client of etcd sees. */
   static List<String> visible(List<String> roles) {
-    return roles.stream().filter(role -> !role.equals(EVERY_USER)).toList();
+    return roles.stream().filter(UserEdits::isVisible).toList();
+  }
+
+  static boolean isVisible(String role) {
+    return !role.equals(EVERY_USER) && !role.equals(RoleEdits.ROOT_ADDED);
   }
 
   static AccessCredential credentialOf(Credential.Hashed password) {

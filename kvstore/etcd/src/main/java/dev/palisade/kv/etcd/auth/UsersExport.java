@@ -1,6 +1,5 @@
 package dev.palisade.kv.etcd.auth;
 
-import static dev.palisade.kv.etcd.auth.UserEdits.EVERY_USER;
 import static dev.palisade.kv.etcd.auth.UserEdits.ROOT;
 
 import com.google.protobuf.ByteString;
@@ -49,7 +48,7 @@ final class UsersExport {
     principals.values().forEach(each -> users.add(userOf(each).toByteArray()));
     List<byte[]> roles = new ArrayList<>();
     for (Role role : policy.roles()) {
-      if (role.name().equals(ROOT) ? !users.isEmpty() : !role.name().equals(EVERY_USER)) {
+      if (role.name().equals(ROOT) ? !users.isEmpty() : UserEdits.isVisible(role.name())) {
         roles.add(roleOf(role).toByteArray());
       }
     }

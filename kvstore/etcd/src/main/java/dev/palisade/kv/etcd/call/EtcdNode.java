@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  * @param members as of the last applied entry
  * @param state the current state machine, which a snapshot may replace
  * @param clients the thread that serves clients; all calls and their answers run on it
+ * @param isStrict see the setting {@code etcd-strict}
  */
 public record EtcdNode(
     long clusterId,
@@ -29,7 +30,8 @@ public record EtcdNode(
     Edge edge,
     Supplier<KvStateMachine> state,
     Leadership leadership,
-    Scheduler clients) {
+    Scheduler clients,
+    boolean isStrict) {
   /** The header of an answer at this revision. */
   public ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()

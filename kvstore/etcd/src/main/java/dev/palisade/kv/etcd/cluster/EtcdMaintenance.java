@@ -56,9 +56,14 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     this.storage = storage;
   }
 
-  /** Whether this node, as a leader, refuses new data. That is etcd's alarm NOSPACE. */
-  public static boolean isFull(EtcdNode node) {
+  /** Whether this node, as a leader, refuses new data. */
+  static boolean isFull(EtcdNode node) {
     return node.edge().space().level().isFull();
+  }
+
+  /** Whether this node shows etcd's alarm NOSPACE. */
+  public static boolean hasAlarm(EtcdNode node) {
+    return isFull(node) || (node.isStrict() && node.edge().space().hasRefused());
   }
 
   @Override
@@ -85,7 +90,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     if (leader == null) {
       status.addErrors("etcdserver: no leader");
     }
-    if (isFull(node)) {
+    if (hasAlarm(node)) {
       status.addErrors("memberID:%d alarm:NOSPACE ".formatted(node.memberId().getAsLong()));
     }
     new EtcdCall<>(node, observer).answer(status.build());
@@ -99,16 +104,17 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
         : Math.max(1, space.quotaBytes());
   }
 
-  /**
-   * An alarm is a measurement here, so no call changes it. To disarm it succeeds, as it does in an
-   * etcd that is still full.
-   */
+  /** No call raises an alarm, or ends that of a full node. To disarm it succeeds, as in etcd. */
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
     EtcdCall<AlarmResponse> call = new EtcdCall<>(node, observer);
     AlarmResponse.Builder alarms = AlarmResponse.newBuilder().setHeader(node.header());
-    boolean isRaised = isFull(node) && request.getAlarm() != AlarmType.CORRUPT;
-    if (request.getAction() == AlarmAction.GET && isRaised) {
+    boolean isRaised = hasAlarm(node) && request.getAlarm() != AlarmType.CORRUPT;
+    boolean disarms = isRaised && node.isStrict() && request.getAction() == AlarmAction.DEACTIVATE;
+    if (disarms) {
+      node.edge().space().forgetRefusals();
+    }
+    if (disarms || (isRaised && request.getAction() == AlarmAction.GET)) {
       alarms.addAlarms(
           AlarmMember.newBuilder()
               .setMemberID(node.memberId().getAsLong())

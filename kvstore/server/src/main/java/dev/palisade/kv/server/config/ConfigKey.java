@@ -99,6 +99,10 @@ public enum ConfigKey {
       Group.ETCD,
       flag(false),
       "true also accepts, on all ports, certificates that etcd accepts and Java refuses, such as those without the key usage digitalSignature"),
+  ETCD_STRICT(
+      Group.ETCD,
+      flag(false),
+      "true refuses what etcd refuses and Palisade could serve: a quota fills without compression or a shorter history, NOSPACE shows until it is disarmed, and the role root can be added only once; give all nodes the same"),
   ETCD_QUOTA(
       Group.ETCD,
       flag(false),

@@ -6,7 +6,11 @@ import java.time.Duration;
 
 /** How a node answers the calls of etcd's API. */
 public record EtcdSettings(
-    int bcryptCost, LoginLife loginLife, boolean savesEtcdFiles, long watchProgressMillis) {
+    int bcryptCost,
+    LoginLife loginLife,
+    boolean savesEtcdFiles,
+    long watchProgressMillis,
+    boolean isStrict) {
   static EtcdSettings read(GivenSettings given) {
     int cost = (int) given.number(ConfigKey.BCRYPT_COST);
     if (cost != 0) {
@@ -17,6 +21,7 @@ public record EtcdSettings(
         cost,
         seconds == 0 ? LoginLife.USUAL : new LoginLife(Duration.ofSeconds(seconds), true),
         given.word(ConfigKey.ETCD_SNAPSHOT_FORMAT).equals("etcd"),
-        given.number(ConfigKey.WATCH_PROGRESS_MILLIS));
+        given.number(ConfigKey.WATCH_PROGRESS_MILLIS),
+        given.isTrue(ConfigKey.ETCD_STRICT));
   }
 }

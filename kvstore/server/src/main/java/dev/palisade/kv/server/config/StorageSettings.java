@@ -35,6 +35,6 @@ public record StorageSettings(
             SnapshotOptions.DEFAULT.chunkBytes()),
         given.number(ConfigKey.MAX_STATE_BYTES),
         given.isTrue(ConfigKey.ETCD_QUOTA),
-        given.isTrue(ConfigKey.CUT_HISTORY));
+        given.isTrue(ConfigKey.CUT_HISTORY) && !given.isTrue(ConfigKey.ETCD_STRICT));
   }
 }

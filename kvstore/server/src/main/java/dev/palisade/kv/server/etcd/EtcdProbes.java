@@ -75,7 +75,7 @@ public record EtcdProbes(
   }
 
   private boolean isFull() {
-    return EtcdMaintenance.isFull(node);
+    return EtcdMaintenance.hasAlarm(node);
   }
 
   private List<Check> live() {
