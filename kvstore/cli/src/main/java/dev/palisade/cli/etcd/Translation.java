@@ -2,6 +2,7 @@ package dev.palisade.cli.etcd;
 
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ConfigKey;
+import dev.palisade.kv.server.config.PeerListeners;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.memory.ProcessMemory;
 import java.nio.file.Path;
@@ -53,9 +54,13 @@ public final class Translation {
 
   /** What the bootstrap needs to find the node's cluster. */
   public InitialCluster initialCluster() {
-    List<String> own = advertised.peers().urls();
+    boolean isUnlisted =
+        isAlone() && advertised.peers().items().stream().allMatch(Translation::isUndialable);
+    List<String> own = isUnlisted ? List.of(PEER_URL) : advertised.peers().urls();
     List<String> members =
-        listedMembers().orElseGet(() -> own.stream().map(url -> name() + "=" + url).toList());
+        listedMembers()
+            .filter(_ -> !isUnlisted)
+            .orElseGet(() -> own.stream().map(url -> name() + "=" + url).toList());
     return new InitialCluster(
         name(),
         String.join(",", members),
@@ -128,6 +133,15 @@ public final class Translation {
         .toList();
   }
 
+  private boolean isAlone() {
+    return listedMembers().orElse(List.of()).size() == listedUrls().size();
+  }
+
+  /** Tests give a sole member such a peer URL, to save a port. */
+  private static boolean isUndialable(String url) {
+    return url.startsWith("unix") || url.endsWith(":0");
+  }
+
   private void warnOfV2() {
     given
         .get("enable-v2")
@@ -187,6 +201,13 @@ public final class Translation {
   /** The same for peers. */
   private List<String> peerPorts() {
     FlagValue listen = given.get("listen-peer-urls", PEER_URL);
+    if (isAlone() && listen.urls().stream().allMatch(url -> url.startsWith("unix"))) {
+      settings.set(ConfigKey.LISTEN_PEERS, PeerListeners.NONE, listen);
+      settings.warn(
+          "peers cannot use the Unix socket of %s, so this member serves alone; to add members, give it an http or https URL"
+              .formatted(listen.source()));
+      return List.of();
+    }
     FlagValue advertised = given.get("initial-advertise-peer-urls").orElse(listen);
     if (hasTls(advertised.urls()) && !hasTls(listen.urls())) {
       throw advertised.refused(

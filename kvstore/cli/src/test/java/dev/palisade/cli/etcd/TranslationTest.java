@@ -107,6 +107,7 @@ class TranslationTest {
           --auto-compaction-retention=1d | expected a time
           --auto-compaction-mode=revision --auto-compaction-retention=1d | expected a time
           --listen-client-urls=http://127.0.0.1:1 | needs advertise-client-urls
+          --listen-peer-urls=unix://a:1 --initial-cluster=default=unix://a:1,b=unix://b:1 | but peers use TCP
           --listen-client-urls=tcp://a:0 | expected http://HOST:PORT
           --listen-metrics-urls=https://127.0.0.1:1 | give --cert-file
           --initial-advertise-peer-urls=https://a:1 | put an https URL into --listen-peer-urls
@@ -128,6 +129,18 @@ class TranslationTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> settingsOf(line))
         .withMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"unix://etcd.unix:1,none", "http://127.0.0.1:0,http://127.0.0.1:0"})
+  void aSoleMemberNeedsNoUrlThatPeersCanDial(String url, String listen) throws IOException {
+    Translation flags =
+        translate(
+            "--listen-peer-urls=%1$s --initial-advertise-peer-urls=%1$s --initial-cluster=default=%1$s"
+                .formatted(url));
+
+    assertThat(flags.settings()).containsEntry("listen-peers", listen);
+    assertThat(flags.initialCluster().initialCluster()).isEqualTo("default=http://localhost:2380");
   }
 
   @Test

@@ -616,6 +616,9 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private static String reachedAt(InetSocketAddress told, List<? extends SocketAddress> listen) {
+    if (listen.isEmpty()) {
+      return "no port";
+    }
     return listen.equals(List.of(told))
         ? MemberEndpoints.show(told)
         : "%s (listening on %s)"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.server.bootstrap.RollCall;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.takeover.Preflight;
@@ -111,6 +112,16 @@ class ListenersTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> get(metrics + "/readyz"), "200 ok\n"::equals);
+  }
+
+  @Test
+  void aSoleMemberServesWithoutAPortForPeers() throws Exception {
+    start(config(1, "listen-metrics", metrics, "listen-peers", "none"));
+
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> get(metrics + "/health").startsWith("200"));
+    assertThat(RollCall.listens(peer)).isFalse();
   }
 
   @Test

@@ -55,7 +55,7 @@ public enum ConfigKey {
       TEXT.orEmpty(),
       "HOST:PORT on which to listen for peers, if it differs from this node's address in members,"
           + " for example 0.0.0.0:7001 behind NAT or in a container; several with commas; empty to"
-          + " use that address. An address with http:// takes plain text. With such an address, or with https:// and insecure, the node also dials http peers without TLS"),
+          + " use that address, or 'none' for a sole member. An address with http:// takes plain text. With such an address, or with https:// and insecure, the node also dials http peers without TLS"),
   LISTEN_CLIENTS(
       Group.ADDRESSES,
       TEXT.orEmpty(),

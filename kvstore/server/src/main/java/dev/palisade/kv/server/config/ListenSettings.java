@@ -22,17 +22,19 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   private static final int MOST_ADDRESSES = 16;
 
   Listen read() {
-    List<InetSocketAddress> peers =
-        list(ConfigKey.LISTEN_PEERS, each -> PeerListeners.parse(each, false).address());
+
     Listen listen =
-        new Listen(
-            peers.isEmpty() ? List.of(own.peers()) : peers,
-            clients(),
-            admin(),
-            etcd(),
-            listeners(ConfigKey.LISTEN_METRICS));
+        new Listen(peers(), clients(), admin(), etcd(), listeners(ConfigKey.LISTEN_METRICS));
     requireApart(listen);
     return listen;
+  }
+
+  private List<InetSocketAddress> peers() {
+    return switch (given.text(ConfigKey.LISTEN_PEERS)) {
+      case "" -> List.of(own.peers());
+      case PeerListeners.NONE -> List.of();
+      default -> list(ConfigKey.LISTEN_PEERS, each -> PeerListeners.parse(each, false).address());
+    };
   }
 
   private void requireApart(Listen listen) {

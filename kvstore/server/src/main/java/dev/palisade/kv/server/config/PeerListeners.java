@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  * @param schemes empty for a node that has TLS with all peers or with none
  */
 public record PeerListeners(Map<InetSocketAddress, PeerScheme> schemes) {
+  /** The value for a node that has no port for peers. */
+  public static final String NONE = "none";
+
   static PeerListeners read(GivenSettings given, boolean hasCertificate) {
     if (!given.text(ConfigKey.LISTEN_PEERS).contains("://")) {
       return new PeerListeners(Map.of());
