@@ -117,10 +117,6 @@ final class RocksOptions implements AutoCloseable {
     live.options.setMaxOpenFiles(sizes.openFiles());
     // Otherwise a start would begin with the merge that was waiting for its turn.
     live.options.setLevel0FileNumCompactionTrigger(MergeTurns.FILES_OUT_OF_TURN);
-    if (!sizes.compresses()) {
-      live.options.setBlobCompressionType(CompressionType.NO_COMPRESSION);
-      live.options.setCompressionPerLevel(List.of(CompressionType.NO_COMPRESSION));
-    }
     return live;
   }
 

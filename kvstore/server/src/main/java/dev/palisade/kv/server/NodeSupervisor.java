@@ -237,14 +237,7 @@ public final class NodeSupervisor {
   private void run() throws IOException {
     long spareFiles = ClientCapacity.spareFiles(config.memory().clientLimits());
     RocksState state =
-        RocksState.open(
-            stateFolder,
-            config
-                .memory()
-                .storeSizes()
-                .withSpareFiles(spareFiles)
-                .withCompression(!config.etcd().isStrict()),
-            jobs);
+        RocksState.open(stateFolder, config.memory().storeSizes().withSpareFiles(spareFiles), jobs);
     PalisadeServer server = null;
     try {
       server = PalisadeServer.start(config, new NodeStorage(state, state), jobs, diagnostics);

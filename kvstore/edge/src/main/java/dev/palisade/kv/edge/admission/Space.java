@@ -231,6 +231,11 @@ public final class Space {
     return view.level().orWorse(ofMajority);
   }
 
+  /** The full size of all puts that this node has admitted. */
+  public long admittedBytes() {
+    return admittedBytes.get();
+  }
+
   /** Whether a command was refused for lack of room since {@link #forgetRefusals}. */
   public boolean hasRefused() {
     return hasRefused;

@@ -102,7 +102,7 @@ public enum ConfigKey {
   ETCD_STRICT(
       Group.ETCD,
       flag(false),
-      "true refuses what etcd refuses and Palisade could serve: a quota fills without compression or a shorter history, NOSPACE shows until it is disarmed, and the role root can be added only once; give all nodes the same"),
+      "true refuses what etcd refuses and Palisade could serve: a leader counts its puts since the last compaction against the quota in full, a lack of room costs no history, NOSPACE shows until it is disarmed, and the role root can be added only once; give all nodes the same"),
   ETCD_QUOTA(
       Group.ETCD,
       flag(false),

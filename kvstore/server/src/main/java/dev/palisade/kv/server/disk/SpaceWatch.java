@@ -49,6 +49,8 @@ public final class SpaceWatch {
   /** Completes after a measurement that begins later. */
   private volatile CompletableFuture<@Nullable Void> nextLook = new CompletableFuture<>();
 
+  private long lastCompacted;
+  private long admittedAtCompaction;
   private boolean hasDiskSize = true;
 
   public SpaceWatch(
@@ -128,6 +130,9 @@ public final class SpaceWatch {
     hasDiskSize = room.sizeBytes() > 0;
     long leaseBytes = machine.get().ownership().leases().diskBytesToEnd();
     long counted = settings.isQuota() ? size.versionBytes() : size.bytes();
+    if (config.etcd().isStrict()) {
+      counted = Math.max(counted, putBytesSinceCompaction());
+    }
     return new Space.Measurement(
         new DiskBudget(
             room.sizeBytes(),
@@ -138,6 +143,16 @@ public final class SpaceWatch {
         new StateBudget(counted, settings.maxStateBytes(), settings.isQuota()),
         size,
         settings.mayCutHistory());
+  }
+
+  /** etcd does not compress, so these would take their full size there. */
+  private long putBytesSinceCompaction() {
+    long compacted = machine.get().compactedRevision();
+    if (compacted != lastCompacted) {
+      lastCompacted = compacted;
+      admittedAtCompaction = space.admittedBytes();
+    }
+    return space.admittedBytes() - admittedAtCompaction;
   }
 
   private void tell(Level now) {
