@@ -2,6 +2,7 @@ package dev.palisade.system.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.cli.NoticeSocket;
@@ -69,6 +70,7 @@ class StartedAsEtcdIT {
   private final List<Integer> ports;
   private final List<Service> services = new ArrayList<>();
   private final ManagedChannel channel;
+  private List<String> wrapper = List.of();
 
   StartedAsEtcdIT() throws IOException {
     ports = FreePorts.choose(4, new Random());
@@ -156,6 +158,20 @@ class StartedAsEtcdIT {
     alone.assertEndsCleanly();
   }
 
+  @Test
+  void aBackgroundJobOfAScriptStopsAtSigint() throws Exception {
+    assumeTrue(
+        new ProcessBuilder("env", "--default-signal", "true").start().waitFor() == 0,
+        "env is not that of GNU");
+    wrapper = List.of("sh", "-c", "trap '' INT; exec \"$@\"", "sh");
+    Service alone = byFlags(flags(1));
+    await().atMost(PATIENCE).until(() -> Files.readString(alone.log()).contains("starts as"));
+
+    new ProcessBuilder("sh", "-c", "kill -INT " + alone.process().pid()).start().waitFor();
+
+    alone.assertEndsCleanly();
+  }
+
   private void returnEmpty() throws IOException {
     Files.move(folder.resolve("m2.etcd"), folder.resolve("removed"));
     MemberAddRequest add =
@@ -228,6 +244,7 @@ class StartedAsEtcdIT {
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
+    unit.command().addAll(0, wrapper);
     unit.command().addAll(words);
     unit.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
     unit.environment().putAll(variables);
