@@ -30,7 +30,8 @@ class EtcdCommandTest {
     Run run = Run.in(folder).palisade("etcd", "--debug", "--dry-run", "--max-wals", "5");
 
     assertThat(run.out().lines())
-        .contains("log-level=debug", "data=" + folder.resolve("default.etcd"));
+        .contains("log-level=debug", "data=" + folder.resolve("default.etcd"))
+        .endsWith("# the data folder holds no data that this user can read");
     assertThat(run.err()).contains("ignoring flag --max-wals");
     assertThat(folder).isEmptyDirectory();
   }

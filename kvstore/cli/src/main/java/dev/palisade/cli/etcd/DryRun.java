@@ -76,9 +76,22 @@ public final class DryRun {
       warnings.addAll(config.memory().warnings());
     }
     initial.filter(_ -> findings.isEmpty()).ifPresent(cluster -> printSettings(cluster, out));
+    if (config != null && findings.isEmpty()) {
+      out.printf("# the data folder holds %s%n", contentOf(config.data()));
+    }
     flags.ignored().forEach(each -> err.println("ignoring " + each));
     warnings.stream().distinct().forEach(each -> err.println("warning: " + each));
     findings.requireNone(err);
+  }
+
+  /** Without this, a mistyped folder would look like a passed check. */
+  private static String contentOf(Path data) {
+    if (Files.exists(data.resolve("log"))) {
+      return "a node of Palisade";
+    }
+    return Files.exists(data.resolve("member"))
+        ? "etcd's data, which a start takes over"
+        : "no data that this user can read";
   }
 
   /** Certificates are checked against the member's own hosts. */

@@ -162,7 +162,7 @@ public final class ForcedCluster {
     int members = EtcdLog.open(etcd.wal(), etcd.snap()).end().getMembersCount();
     if (members > 1) {
       throw new BootstrapException(
-          "force-new-cluster does not drop members from etcd's data, which names %d. To move them all to Palisade, remove the flag. If the others are gone for good, %sstart etcd itself once with the flag, stop it, and start Palisade"
+          "force-new-cluster does not drop members from etcd's data, which names %d members. To move them all to Palisade, remove the flag. If the others are gone for good, %sstart etcd itself once with the flag, stop it, and start Palisade"
               .formatted(members, etcd.isBarred() ? "go back as the file 'proxy' says, " : ""));
     }
   }
