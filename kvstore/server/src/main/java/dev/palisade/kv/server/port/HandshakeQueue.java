@@ -13,21 +13,29 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the TLS handshakes of clients on another thread, so that newcomers and connected clients
  * do not wait for each other. Only for the thread that serves clients.
  *
- * <p>Handshakes that have begun go first, and then the newest hello. In a long queue, the oldest
- * hello is that of a client which is about to give up, so all work could be wasted.
+ * <p>Handshakes that have begun go first, and then the oldest hello. But in a long queue, that is
+ * the hello of a client which is about to give up, so the newest goes first.
  */
 public final class HandshakeQueue {
   /** A task empties the queue, so one more is enough. */
   public static final Job JOB = Job.queue("handshakes", 1, REPORT);
+
+  /** A cold node answers so many hellos within a few seconds. */
+  static final int SHORT_QUEUE = 100;
+
+  /** Ranks from here on are those of hellos. */
+  private static final long HELLOS = Long.MAX_VALUE / 2;
 
   /** A hello and a chain of certificates. */
   static final int USUAL_BYTES = 8 << 10;
@@ -40,7 +48,9 @@ public final class HandshakeQueue {
 
   private final Executor thread;
 
-  /** The next step of each connection that waits, the most urgent first. */
+  /**
+   * The next step of each connection that waits: begun handshakes, then hellos from the newest on.
+   */
   private final ConcurrentSkipListMap<Long, Runnable> steps = new ConcurrentSkipListMap<>();
 
   /** Unfinished handshakes with a computed step, the largest first. */
@@ -72,9 +82,14 @@ public final class HandshakeQueue {
   }
 
   private void drain() {
-    for (var next = steps.pollFirstEntry(); next != null; next = steps.pollFirstEntry()) {
+    for (var next = takeNext(); next != null; next = takeNext()) {
       next.getValue().run();
     }
+  }
+
+  private Map.@Nullable Entry<Long, Runnable> takeNext() {
+    boolean isInOrder = steps.lowerKey(HELLOS) == null && steps.size() <= SHORT_QUEUE;
+    return isInOrder ? steps.pollLastEntry() : steps.pollFirstEntry();
   }
 
   /** While it waits it goes on reading a little, to notice a client that gives up. */

@@ -120,11 +120,22 @@ class HandshakeQueueTest {
   }
 
   @Test
-  void theNewestHelloIsAnsweredFirst() {
+  void aShortQueueIsAnsweredInOrder() {
     List<Channel> clients = connect(3);
     await(() -> tasks.size() == 3);
 
     computeUntilServed(3);
+
+    assertThat(answered.peek()).isEqualTo(clients.getFirst().localAddress());
+  }
+
+  @Test
+  void theNewestHelloOfALongQueueIsAnsweredFirst() {
+    int count = HandshakeQueue.SHORT_QUEUE + 1;
+    List<Channel> clients = connect(count);
+    await(() -> tasks.size() == count);
+
+    computeUntilServed(count);
 
     assertThat(answered.peek()).isEqualTo(clients.getLast().localAddress());
   }
