@@ -55,7 +55,12 @@ final class Memtable {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(int[].class);
 
-  private final byte[] entries;
+  private static final int FIRST_BYTES = 256 << 10;
+
+  private final int capacity;
+
+  /** Grows by copies, so an earlier array stays valid for the entries that it had. */
+  private volatile byte[] entries;
 
   /** The newest entry of each bucket; its writes and reads order those of the entry. */
   private final int[] buckets;
@@ -81,7 +86,8 @@ final class Memtable {
    * @param bytes the room for changes; each takes 16 bytes in addition to its key and value
    */
   Memtable(int bytes) {
-    entries = new byte[FIRST + bytes];
+    capacity = bytes;
+    entries = new byte[FIRST + Math.min(bytes, FIRST_BYTES)];
     buckets = new int[Math.max(16, Integer.highestOneBit(bytes / BYTES_A_BUCKET))];
   }
 
@@ -95,6 +101,10 @@ final class Memtable {
   }
 
   int capacity() {
+    return capacity;
+  }
+
+  int allocatedBytes() {
     return entries.length - FIRST;
   }
 
@@ -111,7 +121,7 @@ final class Memtable {
   }
 
   boolean hasRoomFor(long bytes) {
-    return bytes <= entries.length - next;
+    return bytes <= FIRST + capacity - next;
   }
 
   /**
@@ -119,6 +129,7 @@ final class Memtable {
    * drops versions of keys.
    */
   boolean add(Batch batch) {
+    growTo(next - FIRST + bytesOf(batch));
     int versions = versionBytes;
     boolean dropsVersions = false;
     for (Batch.Change change : batch.changes()) {
@@ -139,6 +150,16 @@ final class Memtable {
     return dropsVersions;
   }
 
+  /**
+   * The last step is large, so that both arrays together exceed the capacity by a third at most.
+   */
+  private void growTo(long bytes) {
+    if (bytes > allocatedBytes()) {
+      long grown = bytes + bytes / 2;
+      entries = Arrays.copyOf(entries, FIRST + (grown > capacity / 3 ? capacity : (int) grown));
+    }
+  }
+
   private static boolean isVersion(byte[] key) {
     return key.length > 0 && key[0] == Layout.HISTORY;
   }
@@ -149,6 +170,7 @@ final class Memtable {
   }
 
   private void add(byte[] key, byte @Nullable [] value) {
+    byte[] entries = this.entries;
     int entry = next;
     int hash = hashOf(key);
     int bucket = hash & (buckets.length - 1);
@@ -247,6 +269,7 @@ final class Memtable {
 
   /** Compares the keys of two entries. */
   int compare(int entry, int other) {
+    byte[] entries = this.entries;
     return Arrays.compareUnsigned(
         entries, entry + KEY, endOfKey(entry), entries, other + KEY, endOfKey(other));
   }

@@ -24,7 +24,7 @@ final class Memtables {
 
   /**
    * A start replays what the tables held. So a table with this much is written early, once it grows
-   * by less than a sixteenth of that between two looks.
+   * by less than a sixteenth between two looks. Its memory is not reused then.
    */
   static final int WORTH_A_FILE_BYTES = 4 << 20;
 
@@ -231,10 +231,15 @@ final class Memtables {
     if (System.nanoTime() - nextLookNanos >= 0) {
       nextLookNanos = System.nanoTime() + LOOK_NANOS;
       int used = tables[0].usedBytes();
-      boolean isQuiet = used >= WORTH_A_FILE_BYTES && used - bytesAtLook < WORTH_A_FILE_BYTES / 16;
+      boolean isQuiet = used - bytesAtLook < Math.max(used, WORTH_A_FILE_BYTES) / 16;
+      boolean isLarge =
+          used >= WORTH_A_FILE_BYTES || tables[0].allocatedBytes() > 3 * WORTH_A_FILE_BYTES;
       bytesAtLook = used;
       if (isWorking && tables.length == 1 && isQuiet) {
-        begin(0);
+        spare.clear();
+        if (isLarge) {
+          begin(0);
+        }
       }
     }
     return isWorking && tables.length > 1 ? tables[tables.length - 1] : null;

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.jobs.Jobs;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +50,35 @@ class MemtableTurnoverTest {
     } finally {
       roomy.end();
     }
+  }
+
+  @Test
+  void aTableGrowsWithItsUseAndAQuietStoreGivesThatMemoryUp() {
+    Memtables roomy = new Memtables(Jobs.withoutNode(), 64 << 20, written::add);
+    try {
+      roomy.write(batchOf(1, 100));
+      try (Memtables.View early = roomy.view()) {
+        roomy.write(batchOf(1, 30 << 20));
+        assertThat(early.get(KEY)).hasSize(100);
+      }
+      roomy.flush();
+      // The large table is the spare one now. Only a quiet look writes the next one.
+      roomy.write(batchOf(2, Memtables.WORTH_A_FILE_BYTES));
+      Awaitility.await().atMost(Duration.ofSeconds(50)).until(() -> written.size() == 2);
+      roomy.write(batchOf(3, 100));
+      roomy.flush();
+
+      assertThat(written.getFirst().allocatedBytes()).isEqualTo(64 << 20);
+      assertThat(written.getLast().allocatedBytes()).isLessThan(1 << 20);
+    } finally {
+      roomy.end();
+    }
+  }
+
+  private static Batch batchOf(int key, int valueBytes) {
+    Batch batch = new Batch();
+    batch.put(new byte[] {(byte) key}, new byte[valueBytes]);
+    return batch;
   }
 
   @Test

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The short values that were read last. A version never changes, so no entry becomes wrong. The
- * entries are in one ring, where the newest overwrite the oldest. Not thread-safe.
+ * entries are in one ring, where the newest overwrite the oldest. The ring grows only while it
+ * loses values that are read again. Not thread-safe.
  */
 final class ValueCache {
   /** For a longer value, the search in the store costs little beside the copies. */
@@ -22,6 +23,8 @@ final class ValueCache {
 
   private static final int BYTES_A_SLOT = 64;
 
+  private static final int FIRST_BYTES = 1 << 20;
+
   private final int mostBytes;
   private byte[] ring = {};
 
@@ -31,10 +34,17 @@ final class ValueCache {
   /** Begins more than one round after 0, so that an empty slot counts as overwritten. */
   private long passed;
 
-  /** From its first entry on, it takes this many bytes, and an eighth more for the index. */
+  private long newestRevision;
+
+  /** A version up to this revision may have been in the last round of the ring. */
+  private long newestOfLastRound;
+
+  /** What such versions take in this round. */
+  private long returnedBytes;
+
+  /** It takes at most this many bytes, and an eighth more for the index. */
   ValueCache(int mostBytes) {
     this.mostBytes = mostBytes;
-    passed = 2L * mostBytes;
   }
 
   /** A copy of the value; null if it is not here. */
@@ -43,11 +53,11 @@ final class ValueCache {
       return null;
     }
     long began = slots[slotOf(version)];
-    int at = (int) (began % mostBytes);
+    int at = (int) (began % ring.length);
     byte[] key = version.key();
     int atValue = at + AT_KEY + key.length;
     boolean isHere =
-        passed - began <= mostBytes
+        passed - began <= ring.length
             && BigEndian.getLong(ring, at) == version.modRevision()
             && BigEndian.getInt(ring, at + Long.BYTES) == version.sub()
             && BigEndian.getInt(ring, at + AT_KEY_LENGTH) == key.length
@@ -64,13 +74,10 @@ final class ValueCache {
         || bytes > mostBytes) {
       return;
     }
-    if (ring.length == 0) {
-      ring = new byte[mostBytes];
-      slots = new long[1 + mostBytes / BYTES_A_SLOT];
-    }
-    long left = mostBytes - passed % mostBytes;
-    passed += left < bytes ? left : 0;
-    int at = (int) (passed % mostBytes);
+    makeRoom(bytes);
+    newestRevision = Math.max(newestRevision, version.modRevision());
+    returnedBytes += version.modRevision() <= newestOfLastRound ? bytes : 0;
+    int at = (int) (passed % ring.length);
     BigEndian.putLong(ring, at, version.modRevision());
     BigEndian.putInt(ring, at + Long.BYTES, version.sub());
     BigEndian.putInt(ring, at + AT_KEY_LENGTH, key.length);
@@ -80,8 +87,45 @@ final class ValueCache {
     passed += bytes;
   }
 
-  /** Revisions that follow each other never share a slot. */
+  private void makeRoom(int bytes) {
+    if (ring.length == 0) {
+      growTo(Math.min(mostBytes, FIRST_BYTES), 0);
+    }
+    int used = (int) (passed % ring.length);
+    if (used + bytes < ring.length) {
+      return;
+    }
+    if (returnedBytes > ring.length / 2 && ring.length < mostBytes - bytes) {
+      growTo(ring.length > mostBytes / 4 ? mostBytes : 2 * ring.length, used);
+    } else {
+      passed += ring.length - used;
+      newestOfLastRound = newestRevision;
+      returnedBytes = 0;
+    }
+  }
+
+  /** Keeps the entries of this round, which take so many bytes. */
+  private void growTo(int bytes, int used) {
+    long[] before = slots;
+    long roundBegan = passed - used;
+    ring = Arrays.copyOf(ring, bytes);
+    slots = new long[1 + bytes / BYTES_A_SLOT];
+    passed = 2L * bytes + used;
+    for (long began : before) {
+      if (began >= roundBegan) {
+        int at = (int) (began - roundBegan);
+        slots[slotOf(BigEndian.getLong(ring, at), BigEndian.getInt(ring, at + Long.BYTES))] =
+            2L * bytes + at;
+      }
+    }
+  }
+
   private int slotOf(Version version) {
-    return Math.floorMod(version.modRevision() + version.sub() * 0x9E3779B1L, slots.length);
+    return slotOf(version.modRevision(), version.sub());
+  }
+
+  /** Revisions that follow each other never share a slot. */
+  private int slotOf(long revision, int sub) {
+    return Math.floorMod(revision + sub * 0x9E3779B1L, slots.length);
   }
 }

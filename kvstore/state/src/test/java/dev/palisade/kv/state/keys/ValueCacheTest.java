@@ -43,6 +43,31 @@ class ValueCacheTest {
   }
 
   @Test
+  void theRingGrowsForValuesThatAreReadAgainAndForNoOthers() {
+    ValueCache cache = new ValueCache(64 << 20);
+
+    assertThat(hitsOfReading(cache, 1, 20_000)).isZero();
+    assertThat(hitsOfReading(cache, 10_000, 18_000)).as("it has kept only 1 MiB").isZero();
+    assertThat(hitsOfReading(cache, 10_000, 18_000)).isGreaterThan(7_000);
+    assertThat(hitsOfReading(cache, 10_000, 18_000)).isEqualTo(8_000);
+  }
+
+  private static int hitsOfReading(ValueCache cache, int from, int toExclusive) {
+    int hits = 0;
+    for (int revision = from; revision < toExclusive; revision++) {
+      byte[] value = ByteBuffer.allocate(1_000).putInt(revision).array();
+      Version version = version(revision, 0, value);
+      if (cache.get(version) == null) {
+        cache.put(version, value);
+      } else {
+        hits++;
+      }
+      assertThat(cache.get(version)).isEqualTo(value);
+    }
+    return hits;
+  }
+
+  @Test
   void aValueThatLooksLikeAnOverwrittenEntryIsNotTakenForIt() {
     ValueCache cache = new ValueCache(256);
     byte[] honest = {1};
