@@ -45,15 +45,16 @@ final class EtcdCommand implements Callable<Integer> {
   private static final long POLL_MILLIS = 50;
 
   private final CommandEnvironment environment;
-  private List<String> words = List.of();
+  private List<String> words;
 
-  private EtcdCommand(GlobalOptions options) {
+  EtcdCommand(GlobalOptions options, List<String> words) {
+    this.words = words;
     environment = options.environment();
   }
 
   /** Go's syntax differs from picocli's, so the options here only serve completion and manuals. */
   static CommandLine commandLine(GlobalOptions options) {
-    EtcdCommand command = new EtcdCommand(options);
+    EtcdCommand command = new EtcdCommand(options, List.of());
     CommandSpec spec = CommandSpec.forAnnotatedObject(command);
     Stream.of("--dry-run", "--version", "--help")
         .forEach(name -> spec.addOption(OptionSpec.builder(name).build()));

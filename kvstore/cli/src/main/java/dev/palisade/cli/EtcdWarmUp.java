@@ -23,12 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of the {@link WarmUp} that calls etcd's API on every node, as Kubernetes does, with and
- * without TLS. The JVM records a method as hot only after thousands of calls, so this counts calls,
- * and many are in flight.
+ * without TLS. The JVM records a method as hot only after thousands of calls, so this counts calls.
  */
 final class EtcdWarmUp {
-  private static final int CALLS = 15_000;
-  private static final int IN_FLIGHT = 96;
+
   private static final int KEYS = 5_003;
   private static final int CALLS_BETWEEN_LISTS = 3_001;
   private static final long MOST_SECONDS = 12;
@@ -39,27 +37,33 @@ final class EtcdWarmUp {
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final AtomicInteger begun = new AtomicInteger();
-  private final CountDownLatch callers = new CountDownLatch(IN_FLIGHT);
+  private final int calls;
+  private final CountDownLatch callers;
 
-  private EtcdWarmUp() {}
+  EtcdWarmUp(int calls, int inFlight) {
+    this.calls = calls;
+    callers = new CountDownLatch(inFlight);
+  }
 
-  static void run(List<String> plain, List<String> secure, Tls tls) {
-    EtcdWarmUp load = new EtcdWarmUp();
+  /**
+   * @throws IllegalStateException if all callers have failed
+   */
+  void run(List<String> plain, List<String> secure, Tls tls) throws InterruptedException {
     try {
-      plain.forEach(each -> load.connect(NettyChannelBuilder.forTarget(each).usePlaintext()));
       secure.forEach(
-          each -> load.connect(NettyChannelBuilder.forTarget(each).sslContext(tls.toServers())));
-      load.channels.subList(0, plain.size()).forEach(EtcdWarmUp::watch);
-      for (int caller = 0; caller < IN_FLIGHT; caller++) {
-        load.callNext();
+          each -> connect(NettyChannelBuilder.forTarget(each).sslContext(tls.toServers())));
+      channels.forEach(EtcdWarmUp::watch);
+      plain.forEach(each -> connect(NettyChannelBuilder.forTarget(each).usePlaintext()));
+      for (long caller = callers.getCount(); caller > 0; caller--) {
+        callNext();
       }
-      var unused = load.callers.await(MOST_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      if (callers.await(MOST_SECONDS, TimeUnit.SECONDS) && begun.get() < calls) {
+        throw new IllegalStateException("all callers of etcd's API have failed");
+      }
     } finally {
       LoggerFactory.getLogger(EtcdWarmUp.class)
-          .info("the warm-up has made {} calls", load.begun.getAndSet(CALLS));
-      load.channels.forEach(ManagedChannel::shutdownNow);
+          .info("the warm-up has made {} calls", begun.getAndSet(calls));
+      channels.forEach(ManagedChannel::shutdownNow);
     }
   }
 
@@ -79,7 +83,7 @@ final class EtcdWarmUp {
 
   private void callNext() {
     int number = begun.getAndIncrement();
-    if (number >= CALLS) {
+    if (number >= calls) {
       callers.countDown();
       return;
     }

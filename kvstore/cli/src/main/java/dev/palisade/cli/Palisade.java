@@ -46,6 +46,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -114,13 +115,25 @@ public final class Palisade implements Runnable {
       CommandEnvironment environment, UnaryOperator<String[]> exact, String[] args) {
     GlobalOptions options = new GlobalOptions(environment);
     try {
+      String first = args.length == 0 ? "" : args[0];
       int exitCode =
-          commandLine(options, args.length == 0 ? "" : args[0]).execute(exact.apply(args));
+          first.equals("etcd")
+              ? runAsEtcd(options, exact.apply(args))
+              : commandLine(options, first).execute(exact.apply(args));
       return written(options, exitCode);
     } catch (CommandFailed failure) {
       return report(options, failure, JsonFlag.in(args));
     } catch (Error fatal) {
       return failed(options, fatal);
+    }
+  }
+
+  /** It reads its own flags, and the parser is slow to load. */
+  private static int runAsEtcd(GlobalOptions options, String[] args) {
+    try {
+      return new EtcdCommand(options, List.of(args).subList(1, args.length)).call();
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      return failed(options, e);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.palisade.cli;
 
 import dev.palisade.cli.base.CommandEnvironment;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.kv.rocks.DurableFiles;
@@ -44,14 +45,22 @@ public final class WarmUp {
    *
    * @param args the folder that the build fills
    */
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws Exception {
+    // The threads of a node would keep a failed run alive.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (_, failure) -> {
+              failure.printStackTrace();
+              System.exit(ExitCode.ERROR);
+            });
     Path home = Path.of(args[0]);
     unpackNativeLibrary(home.resolve("native"));
     Path folder = home.resolve("warm-up");
     DurableFiles.delete(folder);
     Files.createDirectories(folder);
     run(folder);
-    DurableFiles.delete(folder);
+    new FoundingWarmUp(folder).run();
+    DurableFiles.delete(folder); // If it stays, the launcher warns.
   }
 
   private static void unpackNativeLibrary(Path folder) throws IOException {
@@ -67,7 +76,7 @@ public final class WarmUp {
     }
   }
 
-  private static void run(Path folder) throws IOException {
+  private static void run(Path folder) throws Exception {
     List<Integer> ports = FreePorts.choose(4 * NODES, ThreadLocalRandom.current());
     List<String> all = ports.stream().map(port -> HOST + ":" + port).toList();
     List<String> clients = all.subList(NODES, 2 * NODES);
@@ -92,12 +101,13 @@ public final class WarmUp {
         settings.put("tls", certificates.issueNode(i + 1, List.of(HOST)).toString());
         start(settings, running);
       }
+
       Map<String, String> variables =
           Map.of(
               "PALISADE_ENDPOINTS", String.join(",", clients), "PALISADE_TLS", identity.toString());
       CommandWarmUp.record(folder.resolveSibling("commands.aot"), variables);
       commands(folder, variables);
-      EtcdWarmUp.run(plain, secure, tls);
+      new EtcdWarmUp(15_000, 96).run(plain, secure, tls);
     } finally {
       running.forEach(NodeSupervisor::stop);
     }
@@ -122,6 +132,7 @@ public final class WarmUp {
             new ByteArrayInputStream(new byte[0]), nothing, nothing, false, variables, folder);
     Palisade.run(environment, "--help");
     Palisade.run(environment, "server", "--help");
+    Palisade.run(environment, "etcd", "--dry-run");
     CommandWarmUp.run(environment);
     Palisade.run(environment, "fence", "grant", "f");
     Palisade.run(environment, "put", "a", "1", "--fence", "f:1");
