@@ -33,7 +33,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -131,7 +130,7 @@ public final class ChaosCommand extends ParentCommand {
   private static PalisadeSystem servers(ChaosFlags flags, List<Workload> workloads)
       throws IOException {
     // Otherwise resident memory rises until garbage has touched every page of the heap.
-    List<String> jvm = flags.checkGrowth() ? List.of("-XX:+AlwaysPreTouch") : List.of();
+    List<String> jvm = flags.checkGrowth() ? List.of("-XX:+AlwaysPreTouch", "-Xms256m") : List.of();
     Map<String, String> settings =
         workloads.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)
             ? Map.of("max-state-bytes", Long.toString(OrdinaryLifeWorkload.STATE_BYTES))
@@ -148,8 +147,7 @@ public final class ChaosCommand extends ParentCommand {
 
   static PalisadeSystem servers(List<String> jvmOptions, Map<String, String> settings)
       throws IOException {
-    List<String> server = new ArrayList<>(ServerProgram.command());
-    server.addAll(1, jvmOptions);
+    List<String> server = ServerProgram.command(jvmOptions);
     server.add("--until-stdin-closes");
     return new PalisadeSystem(
         server, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), settings);

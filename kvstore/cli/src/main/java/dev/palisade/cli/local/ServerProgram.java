@@ -35,10 +35,13 @@ public final class ServerProgram {
 
   /** The same with {@code PALISADE_MEMORY}, or with the share of one of so many nodes. */
   public static List<String> command(int nodes) throws IOException {
+    return command(ServerMemory.flags(nodes, System.getenv(), ""));
+  }
+
+  /** The same with these options of the JVM, after the standard ones and before the user's own. */
+  public static List<String> command(List<String> options) throws IOException {
     List<String> command = command();
-    // After the standard options, and before the user's own.
-    command.addAll(
-        1 + jvmOptions(SERVER_OPTIONS).size(), ServerMemory.flags(nodes, System.getenv(), ""));
+    command.addAll(1 + jvmOptions(SERVER_OPTIONS).size(), options);
     return command;
   }
 

@@ -83,13 +83,11 @@ size_server() {
   if [ -n "${PALISADE_MEMORY:-}" ] || ! $own_heap; then memory="$memory -Dpalisade.memory.mib=$mib"; fi
   limit_of_groups "${2:-}"
   if [ -n "$limit" ]; then memory="$memory -Dpalisade.memory.limit.mib=$((limit / $1))"; fi
-  if $own_heap; then
-    memory="$memory -Xms64m" # The JVM would refuse a maximum heap below our initial one.
-  else
+  if ! $own_heap; then
     # From a heap of 32 GiB on, every reference would take twice the room.
     grown=$((more < 44000 ? more : 44000))
     heap=$((384 + grown * 7 / 10))
-    memory="$memory -Xmx$((heap - heap % 2))m -Xms$((256 + grown / 3))m -Xmn$((64 + grown / 12))m"
+    memory="$memory -Xmx$((heap - heap % 2))m -XX:MaxNewSize=$((64 + grown / 12))m"
   fi
   [ "$more" -ge 384 ] || return 0
   # Each trim walks through the holes in the cache of the database, and stops its readers.

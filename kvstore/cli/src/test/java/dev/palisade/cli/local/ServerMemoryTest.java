@@ -61,14 +61,14 @@ class ServerMemoryTest {
   void theLeastSizeIsThatOfTheStandardOptions() throws IOException {
     assertThat(sized("640m"))
         .filteredOn(flag -> flag.startsWith("-X"))
-        .hasSize(4)
+        .hasSize(3)
         .isSubsetOf(ServerProgram.command());
   }
 
   @Test
   void nothingGrowsInAHeapThatTheUserHasSized() throws IOException {
     assertThat(flags(1, Map.of("PALISADE_JVM", "-Xmx200m")))
-        .containsExactly("-XX:MaxDirectMemorySize=104m", "-Xms64m");
+        .containsExactly("-XX:MaxDirectMemorySize=104m");
   }
 
   @Test
