@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -227,6 +228,23 @@ public final class EtcdDatabase implements AutoCloseable {
       }
     }
     return compacted;
+  }
+
+  /**
+   * Whether etcd's {@code --bump-revision} has marked this revision. The mark of an export is a
+   * tombstone, and may be the first revision of an epoch, before which there is none. Slow.
+   */
+  boolean isBumpedTo(long revision) throws IOException {
+    byte[] mark = EtcdSchema.revisionKey(revision, 0, false);
+    AtomicBoolean isFound = new AtomicBoolean();
+    forEach(
+        EtcdSchema.KEY,
+        (key, row) -> {
+          if (row.length == 0 && Arrays.equals(key, mark)) {
+            isFound.set(true);
+          }
+        });
+    return isFound.get();
   }
 
   /** Passes on all changes in their order. One with an empty key only marks its revision. */

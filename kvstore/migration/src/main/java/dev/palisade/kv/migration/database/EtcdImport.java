@@ -116,7 +116,7 @@ public final class EtcdImport {
     }
     try {
       ForeignState state =
-          survey.isBumped()
+          survey.beginsWithMark() && database.isBumpedTo(survey.oldestRevision())
               ? ForeignState.afterBump(empty, survey.oldestRevision(), survey.revision())
               : new ForeignState(empty, survey.oldestRevision(), survey.revision());
       leases.forEach(state::lease);

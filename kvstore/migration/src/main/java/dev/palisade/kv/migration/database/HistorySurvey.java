@@ -25,7 +25,7 @@ public final class HistorySurvey {
   private final Map<HashCode, String> excesses = new LinkedHashMap<>();
 
   private boolean hasTooManyExcesses;
-  private boolean isBumped;
+  private boolean beginsWithMark;
   private long revision;
   private long oldest;
   private long withoutChanges;
@@ -44,7 +44,7 @@ public final class HistorySurvey {
 
   public void add(Version change) {
     changes++;
-    isBumped |= change.key().length == 0 && change.modRevision() == oldest;
+    beginsWithMark |= change.key().length == 0 && change.modRevision() == oldest;
     if (change.modRevision() > revision) {
       withoutChanges += change.modRevision() - revision - 1;
       revision = change.modRevision();
@@ -80,7 +80,7 @@ public final class HistorySurvey {
   private void shortenTo(long later, String why) {
     if (later > oldest) {
       oldest = later;
-      isBumped = false;
+      beginsWithMark = false;
       withoutChanges = 0;
       whyShortened = why;
     }
@@ -96,9 +96,9 @@ public final class HistorySurvey {
     return oldest;
   }
 
-  /** Whether the oldest revision is the mark that etcd's {@code --bump-revision} leaves. */
-  boolean isBumped() {
-    return isBumped;
+  /** Whether the oldest revision has a row without a key. */
+  boolean beginsWithMark() {
+    return beginsWithMark;
   }
 
   long changes() {
