@@ -51,13 +51,19 @@ final class SnapshotLink implements AutoCloseable {
     }
     SnapshotFrame frame =
         SnapshotCodec.encode(message).setHello(identity.greeting(peer.value())).build();
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      // After a failure, the channel would answer with it while its next attempt waits or hangs
+      // forever. If another thread is at work in the channel, it enters idle only after that.
+      channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, () -> call(frame));
+      channel.enterIdle();
+    } else {
+      call(frame);
+    }
+  }
+
+  private void call(SnapshotFrame frame) {
     Sent sent = new Sent();
     try {
-      if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-        // After a failure, the channel would answer with it while its next attempt waits or hangs
-        // forever.
-        channel.enterIdle();
-      }
       PeerGrpc.newStub(channel)
           .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
           .snapshot(frame, sent);

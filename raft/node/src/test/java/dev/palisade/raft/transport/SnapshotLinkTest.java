@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -110,6 +111,35 @@ class SnapshotLinkTest {
       server.shutdownNow();
     } finally {
       link.close();
+    }
+  }
+
+  /**
+   * With a direct executor, the listener runs while the channel is still at work on its failure.
+   */
+  @Test
+  void soDoesWhatIsSentAtTheMomentOfTheFailure() throws Exception {
+    int port = LoopbackPorts.next();
+    ManagedChannel channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build();
+    LinkIdentity identity =
+        new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER);
+    try (SnapshotLink link = new SnapshotLink(TWO, channel, identity);
+        Node two = new Node(TWO, CLUSTER, ONE, port)) {
+      FutureTask<Server> sending =
+          new FutureTask<>(
+              () -> {
+                Server server = two.listen(port);
+                link.send(new SnapshotMessage.AskParts("9-2"));
+                return server;
+              });
+      channel.notifyWhenStateChanged(
+          ConnectivityState.IDLE,
+          () -> channel.notifyWhenStateChanged(ConnectivityState.CONNECTING, sending));
+      link.send(new SnapshotMessage.AskParts("lost"));
+
+      await("2 hears 1: AskParts[reference=9-2]");
+      sending.get().shutdownNow();
     }
   }
 
