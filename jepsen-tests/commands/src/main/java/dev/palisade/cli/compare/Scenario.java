@@ -1,44 +1,32 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.bench.BenchKeys;
 import dev.palisade.cli.bench.ResultTable;
-import dev.palisade.cli.bench.Workload;
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.rig.MeasuredSystem;
-import dev.palisade.cli.rig.ProcessUse;
-import dev.palisade.cli.rig.RigCluster;
 import dev.palisade.cli.rig.TemporaryFolder;
-import dev.palisade.harness.cluster.Cluster;
-import dev.palisade.harness.cluster.NodePlan;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
- * Steps that Palisade and etcd go through in turns, through etcd's API. A {@link ScenarioDriver}
- * makes the calls. Then the nodes are measured, killed and started again.
+ * Steps that Palisade and etcd go through in turns, through etcd's API.
  *
  * @param name that of the command and of its files
- * @param plan the arguments of the driver
  * @param picture draws the results as SVG
  */
-record Scenario(String name, DriverPlan plan, Function<Figures, String> picture) {
-  private static final long PATIENCE_SECONDS = 1_800;
-  private static final long RESTART_SECONDS = 300;
-  private static final long PAUSE_MILLIS = 50;
-  private static final double MIB = 1 << 20;
+record Scenario(String name, Steps steps, Function<Figures, String> picture) {
+  /** Starts a cluster, and measures it once. */
+  interface Steps {
+    List<Figure> turn(EtcdApiContender system, TemporaryFolder folder, Consumer<String> progress)
+        throws IOException, InterruptedException;
+  }
+
+  Scenario(String name, DriverPlan plan, Function<Figures, String> picture) {
+    this(name, new DrivenSteps(name, plan), picture);
+  }
 
   /** Measures all rounds, and reports them. */
   void run(GlobalOptions options, RoundOptions run) throws IOException, InterruptedException {
@@ -52,7 +40,7 @@ record Scenario(String name, DriverPlan plan, Function<Figures, String> picture)
       turns.round(
           round,
           (system, folder, progress) ->
-              figures.add(system.title(), turn(system, folder, progress)));
+              figures.add(system.title(), steps.turn(system, folder, progress)));
     }
     ResultTable<?> table = figures.table();
     ResultTable<Participant> systems =
@@ -74,78 +62,5 @@ record Scenario(String name, DriverPlan plan, Function<Figures, String> picture)
     run.write(
         options, name, table.markdown() + "\n" + systems.markdown(), json, picture.apply(figures));
     turns.participants().forEach(Participant::failIfPalisadeDid);
-  }
-
-  private List<Figure> turn(
-      EtcdApiContender system, TemporaryFolder folder, Consumer<String> progress)
-      throws IOException, InterruptedException {
-    RigCluster cluster = system.startNodes(folder);
-    List<Figure> figures =
-        new ArrayList<>(
-            DriverRun.run(
-                ScenarioDriver.command(name, cluster.etcdEndpoints(), plan),
-                PATIENCE_SECONDS
-                    + 2L * (plan.warmUpSeconds() + plan.seconds()) * plan.inFlight().size(),
-                folder.path(),
-                Figure::parse,
-                each -> progress.accept(each.title() + ": " + Figure.text(each.value()))));
-    long memory = 0;
-    for (ProcessHandle node : cluster.processes()) {
-      memory = Math.max(memory, ProcessUse.ownResidentBytes(node.pid()));
-    }
-    figures.add(new Figure("memory_mib", "a node's own memory, MiB", memory / MIB));
-    awaitPut(cluster); // Loads the client's classes before its time counts.
-    Cluster nodes = cluster.nodes();
-    nodes.nodes().forEach(nodes::kill);
-    figures.add(new Figure("files_mib", "a node's files, MiB", mostFileBytes(nodes) / MIB));
-    long start = System.nanoTime();
-    nodes.revive();
-    awaitPut(cluster);
-    figures.add(Figure.secondsSince(start, "restart", "all nodes killed, until the next put"));
-    return figures;
-  }
-
-  private static long mostFileBytes(Cluster nodes) throws IOException {
-    long most = 0;
-    for (int node : nodes.nodes()) {
-      NodePlan paths = nodes.plan(node);
-      most =
-          Math.max(
-              most,
-              bytes(nodes.system().logDirectory(paths))
-                  + bytes(nodes.system().stateDirectory(paths)));
-    }
-    return most;
-  }
-
-  /** Counts a file with several links once: snapshots share their files with the state. */
-  private static long bytes(Path folder) throws IOException {
-    Map<Object, Long> sizes = new LinkedHashMap<>();
-    try (Stream<Path> paths = Files.walk(folder)) {
-      for (Path file : paths.filter(Files::isRegularFile).toList()) {
-        sizes.put(Files.getAttribute(file, "fileKey"), Files.size(file));
-      }
-    }
-    return sizes.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  /** Connects anew for each attempt, because gRPC's pauses between connects would count too. */
-  private static void awaitPut(RigCluster cluster) throws IOException, InterruptedException {
-    List<String> endpoints = cluster.etcdEndpoints();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(RESTART_SECONDS);
-    for (int attempt = 0; System.nanoTime() - deadline < 0; attempt++) {
-      List<String> node = List.of(endpoints.get(attempt % endpoints.size()));
-      try (Workload client = MeasuredSystem.etcd.connect(node, Duration.ofSeconds(1))) {
-        CompletionStage<?> put = client.put(BenchKeys.key(0), new byte[1]);
-        if (put.handle((_, failure) -> failure == null).toCompletableFuture().join()) {
-          return;
-        }
-      }
-      if (!cluster.nodes().unexpectedExits().isEmpty()) {
-        throw new IOException(String.join("; ", cluster.nodes().unexpectedExits()));
-      }
-      Thread.sleep(PAUSE_MILLIS);
-    }
-    throw new IOException("no put succeeded within " + RESTART_SECONDS + " s");
   }
 }

@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.cli.bench.BenchKeys;
 import dev.palisade.cli.driver.KubernetesWork;
 import dev.palisade.cli.rig.PlainCall;
+import dev.palisade.harness.cluster.ClientTls;
+import dev.palisade.harness.net.Address;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.etcd.KVGrpc;
@@ -19,9 +21,8 @@ import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.proto.etcd.WatchResponse;
+import dev.palisade.raft.Endpoint;
 import io.grpc.CallOptions;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
@@ -58,11 +59,15 @@ final class SpreadEtcdClient implements KubernetesWork {
   private final Map<Integer, RangeRequest> nextPages = new ConcurrentHashMap<>();
 
   SpreadEtcdClient(List<String> endpoints) {
-    channels = endpoints.stream().map(SpreadEtcdClient::connect).toList();
+    this(endpoints, ClientTls.NONE);
   }
 
-  private static ManagedChannel connect(String endpoint) {
-    return Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
+  SpreadEtcdClient(List<String> endpoints, ClientTls tls) {
+    channels = endpoints.stream().map(each -> connect(Endpoint.parse(each), tls)).toList();
+  }
+
+  private static ManagedChannel connect(Endpoint node, ClientTls tls) {
+    return tls.channel(new Address(node.host(), node.port()))
         .directExecutor()
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .build();
@@ -89,6 +94,30 @@ final class SpreadEtcdClient implements KubernetesWork {
               .setPrevKv(true);
       open(part, this::deliver);
     }
+  }
+
+  /** Follows all keys with one watch. */
+  void watchAll() {
+    open(
+        WatchCreateRequest.newBuilder()
+            .setKey(FIRST_PAGE.getKey())
+            .setRangeEnd(FIRST_PAGE.getRangeEnd())
+            .setPrevKv(true),
+        _ -> {});
+  }
+
+  /** Puts a key if it is as this client has left it, and reads it otherwise. */
+  CompletionStage<?> compareAndPut(int number, byte[] value) {
+    ByteString key = key(number);
+    return putIfUnchanged(key, value)
+        .thenAccept(
+            answer -> {
+              if (answer.getSucceeded()) {
+                revisions.put(key, answer.getHeader().getRevision());
+              } else {
+                learnFrom(answer);
+              }
+            });
   }
 
   /** Starts one transaction that puts the keys with these numbers. */
@@ -187,6 +216,13 @@ final class SpreadEtcdClient implements KubernetesWork {
       free = (free + 1) % revisions.size();
     }
     ByteString key = key(free);
+    return putIfUnchanged(key, value)
+        .thenAccept(this::requireSuccess)
+        .thenCompose(_ -> event.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .whenComplete((_, _) -> awaited.remove(key));
+  }
+
+  private CompletableFuture<TxnResponse> putIfUnchanged(ByteString key, byte[] value) {
     Compare.Builder unchanged =
         Compare.newBuilder()
             .setKey(key)
@@ -198,17 +234,18 @@ final class SpreadEtcdClient implements KubernetesWork {
             .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, value)))
             .addFailure(RequestOp.newBuilder().setRequestRange(getOf(key)))
             .build();
-    return call(KVGrpc.getTxnMethod(), request)
-        .thenAccept(this::requireSuccess)
-        .thenCompose(_ -> event.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-        .whenComplete((_, _) -> awaited.remove(key));
+    return call(KVGrpc.getTxnMethod(), request);
   }
 
   private void requireSuccess(TxnResponse response) {
     if (!response.getSucceeded()) {
-      response.getResponses(0).getResponseRange().getKvsList().forEach(this::learn);
+      learnFrom(response);
       throw new IllegalStateException("the key had changed");
     }
+  }
+
+  private void learnFrom(TxnResponse failed) {
+    failed.getResponses(0).getResponseRange().getKvsList().forEach(this::learn);
   }
 
   private void learn(KeyValue pair) {

@@ -6,8 +6,8 @@
  * Results} gathers what the drivers print; {@code Comparison} is shown as table, Markdown, JSON and
  * picture.
  *
- * <p>{@code bench cold} and {@code bench large} take the same {@code Turns} with a {@code
- * Scenario}, whose results are {@code Figures}.
+ * <p>{@code bench everyday}, {@code bench cold} and {@code bench large} take the same {@code Turns}
+ * with a {@code Scenario}, whose results are {@code Figures}.
  *
  * <p>Imports {@code cli.rig}, {@code cli.bench}, {@code cli.driver}, {@code cli.load}, {@code
  * cli.local} and {@code cli.output}, etcd's wire contract, and from the harness its cluster and the

@@ -5,6 +5,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.client.PalisadeClientBuilder;
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.ClusterShape;
@@ -123,6 +124,16 @@ public final class ClusterSetup {
     return this;
   }
 
+  /** Peers and clients use mutual TLS; clients get theirs from {@link Cluster#clientTls}. */
+  public ClusterSetup withTls() {
+    if (system instanceof PalisadeSystem palisade) {
+      palisade.enableTls();
+    } else {
+      ((EtcdSystem) system).enableTls();
+    }
+    return this;
+  }
+
   /** The libraries that the planned faults need. */
   public ClusterSetup preloads(Set<Preload> libraries) {
     preloads = libraries;
@@ -225,6 +236,11 @@ public final class ClusterSetup {
               node.peerBind(),
               Map.of(),
               Optional.empty());
+    }
+
+    @Override
+    public ClientTls clientTls(NodePlan any) {
+      return system.clientTls(any);
     }
 
     @Override

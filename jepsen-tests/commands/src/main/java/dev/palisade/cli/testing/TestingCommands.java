@@ -6,6 +6,7 @@ import dev.palisade.cli.chaos.ChaosCommand;
 import dev.palisade.cli.check.CheckCommand;
 import dev.palisade.cli.compare.ColdStartCommand;
 import dev.palisade.cli.compare.CompareCommand;
+import dev.palisade.cli.compare.EverydayCommand;
 import dev.palisade.cli.compare.LargeStoreCommand;
 import dev.palisade.cli.failover.FailoverCommand;
 import dev.palisade.cli.growth.GrowthCommand;
@@ -40,6 +41,7 @@ public final class TestingCommands implements CommandProvider {
         new OverheadCommand(options),
         new FailoverCommand(options),
         new CompareCommand(options),
+        new EverydayCommand(options),
         new ColdStartCommand(options),
         new LargeStoreCommand(options),
         new GrowthCommand(options));

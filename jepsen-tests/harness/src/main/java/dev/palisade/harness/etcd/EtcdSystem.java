@@ -40,7 +40,8 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
 
   private volatile boolean hasTls;
 
-  void enableTls() {
+  /** Makes peers and clients use mutual TLS. Call it before the cluster starts. */
+  public void enableTls() {
     hasTls = true;
   }
 

@@ -76,6 +76,20 @@ class CompareIT {
   }
 
   @Test
+  @Tag("slow")
+  void anOrdinaryDayGoesThroughAllPhasesWithoutAFailedCall() {
+    int exitCode = bench("everyday", "--rounds=1", "--seconds=1", "--out=results");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(folder.resolve("results/everyday.md"))
+        .content()
+        .containsSubsequence(
+            "| own memory when idle",
+            "| warm, 256 callers",
+            "| idle again",
+            "| calls that failed | 0 (");
+  }
+
+  @Test
   void aStoreOfMoreThanOnePageGoesThroughAllSteps() {
     int exitCode =
         bench("large", "--rounds=1", "--keys=10050", "--seconds=1", "--warm-up=0", "--out=results");
