@@ -6,6 +6,7 @@ import dev.palisade.raft.log.format.RecordFormat;
 import dev.palisade.raft.log.format.SyncMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentTail {
   private static final int BLOCK_BYTES = 4096;
   private static final int CHUNK_BYTES = 64 * BLOCK_BYTES;
+  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
   private final Segment segment;
   private final long from;
@@ -51,6 +53,12 @@ final class SegmentTail {
     long salt = segment.header().salt();
     int whole = Math.min(CHUNK_BYTES, chunk.limit() - chunk.limit() % RecordFormat.ALIGNMENT);
     for (int i = 0; i < whole; i += RecordFormat.ALIGNMENT) {
+      if (i % BLOCK_BYTES == 0
+          && i + BLOCK_BYTES <= whole
+          && Arrays.equals(chunk.array(), i, i + BLOCK_BYTES, ZEROS, 0, BLOCK_BYTES)) {
+        i += BLOCK_BYTES - RecordFormat.ALIGNMENT; // Most of a new segment; each start reads it.
+        continue;
+      }
       if (chunk.getLong(i) == 0) {
         // A mark's checksum or its length is not zero.
         continue;
