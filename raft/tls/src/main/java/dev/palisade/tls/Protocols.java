@@ -39,9 +39,9 @@ public record Protocols(boolean has13, List<String> suitesOf12) {
 
   /** A context for these protocols that resumes no session. */
   SslContext context(SslContextBuilder builder) {
+    builder.sessionTimeout(NO_TICKETS_SECONDS);
     if (suitesOf12.isEmpty()) {
-      return build(
-          builder.protocols("TLSv1.3").ciphers(SUITES_OF_13).sessionTimeout(NO_TICKETS_SECONDS));
+      return build(builder.protocols("TLSv1.3").ciphers(SUITES_OF_13));
     }
     List<String> suites = new ArrayList<>(has13 ? SUITES_OF_13 : List.of());
     suites.addAll(suitesOf12);
