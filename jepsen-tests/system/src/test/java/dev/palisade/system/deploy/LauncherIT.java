@@ -119,7 +119,7 @@ class LauncherIT {
     Run small =
         launch(Map.of("PALISADE_MEMORY", "300m"), home, SCRIPT.toString(), "server", "--help");
     assertEquals(
-        "palisade: PALISADE_MEMORY is '300m', but a server needs at least 640m\n", small.err());
+        "palisade: PALISADE_MEMORY is '300m', but a server needs at least 384m\n", small.err());
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.palisade.system.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.local.FreePorts;
-import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.server.memory.HeapUse;
 import dev.palisade.kv.server.memory.MemoryPlan;
@@ -16,33 +15,39 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Takes a real node of the smallest size to the limits of its state and of its clients at once.
- * {@code LimitsFitTheHeapTest} measures the state alone, with its roles.
+ * Takes a real node of a small size to the limits of its state and of its clients at once. {@code
+ * LimitsFitTheHeapTest} measures the state alone, with its roles.
  */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 class AllLimitsAtOnceIT {
-  private static final MemoryPlan PLAN = MemoryPlan.of(ProcessMemory.STANDARD, Map.of());
-
-  @Test
+  @ParameterizedTest
+  @CsvSource({"384, 212, 52", "640, 384, 104"})
   @Timeout(600)
-  void aNodeAtAllLimitsStaysWithinItsHeapAndItsSize(@TempDir Path folder) throws Exception {
+  void aNodeAtAllLimitsStaysWithinItsHeapAndItsSize(
+      int mib, long heapMib, long directMib, @TempDir Path folder) throws Exception {
+    Properties size = new Properties();
+    size.setProperty("palisade.memory.mib", Integer.toString(mib));
+    MemoryPlan plan =
+        MemoryPlan.of(ProcessMemory.of(heapMib << 20, directMib << 20, size), Map.of());
     List<Integer> ports = FreePorts.choose(3, ThreadLocalRandom.current());
     Path log = folder.resolve("log");
-    Process node = start(folder, ports, log);
+    Process node = start(mib, folder, ports, log);
     try {
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
@@ -53,33 +58,34 @@ class AllLimitsAtOnceIT {
         FullState.fill(crowd.stream());
         long ofState = liveBytes(node);
         assertThat(ofState)
-            .isLessThan(planned(HeapUse.STATE, HeapUse.CACHES, HeapUse.LOG, HeapUse.OTHER));
+            .isLessThan(planned(plan, HeapUse.STATE, HeapUse.CACHES, HeapUse.LOG, HeapUse.OTHER));
 
-        assertThat((long) crowd.watch(PLAN)).isGreaterThan(PLAN.get(Budget.WATCHES) * 9 / 10);
-        crowd.awaitLocks();
-        crowd.beginUploads();
+        assertThat((long) crowd.watch(plan)).isGreaterThan(plan.get(Budget.WATCHES) * 9 / 10);
+        crowd.awaitLocks(plan);
+        crowd.beginUploads(plan);
         assertThat(liveBytes(node) - ofState)
-            .isLessThan(planned(HeapUse.CONNECTIONS, HeapUse.CALLS, HeapUse.WATCHES));
+            .isLessThan(planned(plan, HeapUse.CONNECTIONS, HeapUse.CALLS, HeapUse.WATCHES));
         crowd.abortUploads();
 
         assertThat(crowd.flood(6)).isPositive();
         assertThat(Files.readString(log))
-            .contains("memory plan: 640 MiB")
+            .contains("memory plan: " + plan.summary())
             .doesNotContain("P1025", "OutOfMemoryError");
-        assertThat(liveBytes(node)).isLessThan(PLAN.heapBytes() - planned(HeapUse.FORWARDED));
-        assertThat(mostResidentBytes(node)).isLessThan(PLAN.totalBytes());
+        assertThat(liveBytes(node)).isLessThan(plan.heapBytes() - planned(plan, HeapUse.FORWARDED));
+        assertThat(mostResidentBytes(node)).isLessThan(plan.totalBytes());
       }
     } finally {
       node.destroyForcibly().waitFor();
     }
   }
 
-  private static long planned(HeapUse... uses) {
-    return Stream.of(uses).mapToLong(use -> use.bytes(PLAN)).sum();
+  private static long planned(MemoryPlan plan, HeapUse... uses) {
+    return Stream.of(uses).mapToLong(use -> use.bytes(plan)).sum();
   }
 
-  private static Process start(Path folder, List<Integer> ports, Path log) throws IOException {
-    List<String> command = new ArrayList<>(ServerProgram.command());
+  private static Process start(int mib, Path folder, List<Integer> ports, Path log)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of("../../scripts/palisade", "server"));
     command.addAll(
         List.of(
             "--node-id=1",
@@ -90,17 +96,16 @@ class AllLimitsAtOnceIT {
             "--listen-etcd=127.0.0.1:" + ports.get(2)));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    // As the launcher does.
     builder
         .environment()
         .putAll(
             Map.of(
-                "MALLOC_ARENA_MAX",
-                "2",
-                "MALLOC_MMAP_THRESHOLD_",
-                "131072",
-                "MALLOC_TRIM_THRESHOLD_",
-                "131072"));
+                "PALISADE_MEMORY",
+                mib + "m",
+                "PALISADE_BUILD",
+                "never",
+                "JAVA_HOME",
+                System.getProperty("java.home")));
     return builder.start();
   }
 

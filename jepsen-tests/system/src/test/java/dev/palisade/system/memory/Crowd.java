@@ -38,8 +38,6 @@ final class Crowd implements AutoCloseable {
 
   private static final ByteString KEY = ByteString.copyFromUtf8("large");
 
-  private static final int UPLOADS = 28;
-
   private final int nativePort;
   private final int etcdPort;
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -66,8 +64,8 @@ final class Crowd implements AutoCloseable {
   }
 
   /** Senders of JSON stop in the middle of large requests. */
-  void beginUploads() throws IOException {
-    for (int i = 0; i < UPLOADS; i++) {
+  void beginUploads(MemoryPlan plan) throws IOException {
+    for (int i = 0; i < plan.get(Budget.OPEN_REQUEST_BYTES) / LARGE.size() * 7 / 8; i++) {
       uploads.add(new Socket("127.0.0.1", etcdPort));
       OutputStream out = uploads.getLast().getOutputStream();
       ByteString.copyFromUtf8("POST /v3/kv/put HTTP/1.1\r\nContent-Length: 2000000\r\n\r\n{")
@@ -119,11 +117,12 @@ final class Crowd implements AutoCloseable {
   }
 
   /** More calls wait for a lock than the node takes. */
-  void awaitLocks() throws InterruptedException {
+  void awaitLocks(MemoryPlan plan) throws InterruptedException {
+    int calls = (int) plan.get(Budget.WAITING_CALLS) / 10;
     for (OperationStream each : waiters) {
       each.send(
           0,
-          1_000,
+          calls,
           i ->
               Operation.newBuilder()
                   .setObserve(
@@ -132,8 +131,8 @@ final class Crowd implements AutoCloseable {
                           .setAtMostMillis(600_000)));
       // A call is in flight until it waits. Without this read, a slow node meets that limit first.
       each.send(
-          1_000,
-          1_001,
+          calls,
+          calls + 1,
           _ ->
               Operation.newBuilder()
                   .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("none"))));

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Whatever the store accepted can be read, watched, deleted, backed up and moved out again. One of
- * three nodes of the smallest size has raised its limits, and the others do most of the work.
+ * three nodes of 640 MiB has raised its limits, and the others do most of the work.
  */
 @Timeout(600)
 class LargeRequestsIT {

@@ -5,6 +5,7 @@
 
 # Sets 'mib' to the share of one server among $1 on this machine, from 640 to 4096. Together they
 # take a quarter of the machine, and at most three quarters of their container or service.
+# Only a container of less than 640 MiB makes a node smaller, down to 384.
 # $2 is the root of the file system, for tests.
 share_of_machine() {
   machine=0
@@ -18,7 +19,8 @@ share_of_machine() {
   limit_of_groups "$2"
   if [ -n "$limit" ]; then mib=$((limit - limit / 4 < mib ? limit - limit / 4 : mib)); fi
   mib=$((mib / $1))
-  mib=$((mib < 640 ? 640 : mib > 4096 ? 4096 : mib))
+  least=$((${limit:-640} < 640 ? 384 : 640))
+  mib=$((mib < least ? least : mib > 4096 ? 4096 : mib))
 }
 
 # Sets 'limit' to the lowest limit of this process's control groups in MiB; empty if there is none.
@@ -78,15 +80,15 @@ size_server() {
   esac
   [ -n "$mib" ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY'; expected a size such as 1500m or 2g"
   more=$((mib - 640))
-  [ "$more" -ge 0 ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY', but a server needs at least 640m"
-  memory="-XX:MaxDirectMemorySize=$((104 + more / 10))m"
+  [ "$mib" -ge 384 ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY', but a server needs at least 384m"
+  memory="-XX:MaxDirectMemorySize=$((more < 0 ? 52 + (mib - 384) * 52 / 256 : 104 + more / 10))m"
   if [ -n "${PALISADE_MEMORY:-}" ] || ! $own_heap; then memory="$memory -Dpalisade.memory.mib=$mib"; fi
   limit_of_groups "${2:-}"
   if [ -n "$limit" ]; then memory="$memory -Dpalisade.memory.limit.mib=$((limit / $1))"; fi
   if ! $own_heap; then
     # From a heap of 32 GiB on, every reference would take twice the room.
     grown=$((more < 44000 ? more : 44000))
-    heap=$((384 + grown * 7 / 10))
+    heap=$((more < 0 ? 213 + (mib - 384) * 171 / 256 : 384 + grown * 7 / 10))
     memory="$memory -Xmx$((heap - heap % 2))m -XX:MaxNewSize=$((64 + grown / 12))m"
   fi
   [ "$more" -ge 384 ] || return 0

@@ -26,7 +26,7 @@ final class MemoryTables {
     return row("connections", plan -> plan.get(Budget.CONNECTIONS))
         + row("open calls and streams", plan -> plan.get(Budget.CALLS))
         + row("watches", plan -> plan.get(Budget.WATCHES))
-        + mib("their keys, MiB", Budget.WATCH_KEY_BYTES)
+        + row("their keys, KiB", plan -> plan.get(Budget.WATCH_KEY_BYTES) >> 10)
         + mib("`max-in-flight-bytes`, MiB", Budget.IN_FLIGHT_BYTES)
         + mib("`max-answer-bytes`, MiB", Budget.ANSWER_BYTES)
         + mib("open requests, MiB", Budget.OPEN_REQUEST_BYTES);

@@ -58,7 +58,19 @@ class ServerMemoryTest {
   }
 
   @Test
-  void theLeastSizeIsThatOfTheStandardOptions() throws IOException {
+  void onlyAContainerThatIsTooSmallForTheStandardSizeMakesANodeSmaller() throws IOException {
+    write("proc/self/cgroup", "0::/");
+    write("sys/fs/cgroup/memory.max", Long.toString(640L << 20));
+    assertThat(flags(3, Map.of())).contains("-Dpalisade.memory.mib=640");
+    write("sys/fs/cgroup/memory.max", Long.toString(512L << 20));
+    assertThat(flags(1, Map.of())).isEqualTo(sized("384m"));
+    assertThat(plan("").warnings()).isEmpty();
+    write("sys/fs/cgroup/memory.max", Long.toString(256L << 20));
+    assertThat(plan("").warnings()).singleElement().asString().contains("allows 256 MiB");
+  }
+
+  @Test
+  void theStandardSizeIsThatOfTheStandardOptions() throws IOException {
     assertThat(sized("640m"))
         .filteredOn(flag -> flag.startsWith("-X"))
         .hasSize(3)
@@ -96,8 +108,12 @@ class ServerMemoryTest {
 
   @Test
   void everySizeFitsAndIsUsed() throws IOException {
+    for (int mib = 384; mib < 640; mib += 5) {
+      assertThat(plan(mib + "m").warnings()).as("%d MiB", mib).isEmpty();
+    }
     for (long mib :
-        List.of(640, 641, 642, 643, 650, 672, 700, 768, 1_500, 4_096, 65_536, 2_000_000)) {
+        List.of(
+            384, 512, 640, 641, 642, 643, 650, 672, 700, 768, 1_500, 4_096, 65_536, 2_000_000)) {
       MemoryPlan plan = plan(mib + "m");
       assertThat(plan.warnings()).as("%d MiB", mib).isEmpty();
       assertThat(plan.totalBytes() >> 20).isBetween(mib * 7 / 8, mib);
@@ -105,7 +121,7 @@ class ServerMemoryTest {
   }
 
   @Test
-  void theSmallestNodeHasTheSizesOfToolsAndOfTheSimulator() throws IOException {
+  void theStandardNodeHasTheSizesOfToolsAndOfTheSimulator() throws IOException {
     MemoryPlan plan = plan("640m");
     assertThat(plan.summary()).isEqualTo(MemoryPlan.of(ProcessMemory.STANDARD, Map.of()).summary());
     assertThat(plan.clientLimits()).isEqualTo(ClientLimits.STANDARD);
@@ -191,7 +207,7 @@ class ServerMemoryTest {
 
   @Test
   void openRequestsBorrowOnlyWhatConnectionsAndCallsLeave() throws IOException {
-    for (MemoryPlan plan : List.of(plan("640m"), plan("4g"))) {
+    for (MemoryPlan plan : List.of(plan("384m"), plan("640m"), plan("4g"))) {
       ClientLimits.Requests requests = plan.clientLimits().requests();
       long ofPorts = HeapUse.CONNECTIONS.bytes(plan) + HeapUse.CALLS.bytes(plan);
       assertThat(requests.openBytesAt(0.3)).isEqualTo(requests.openBytes());
@@ -204,7 +220,8 @@ class ServerMemoryTest {
 
   @Test
   void theManualHasTheFiguresOfThePlan() throws IOException {
-    List<MemoryPlan> plans = List.of(plan("640m"), plan("1g"), plan("2g"), plan("4g"), plan("16g"));
+    List<MemoryPlan> plans =
+        List.of(plan("384m"), plan("640m"), plan("1g"), plan("2g"), plan("4g"), plan("16g"));
     String manual = Files.readString(Path.of("../../docs/operate/sizing.md"));
     for (String table : MemoryTables.of(plans)) {
       assertThat(manual.contains(table))

@@ -11,7 +11,7 @@ package dev.palisade.kv.rocks;
 public record StoreSizes(int memtableBytes, long blockCacheBytes, int openFiles) {
   public static final int LEAST_OPEN_FILES = 512;
 
-  /** Those of the smallest node, and of tools. */
+  /** Those of a node of 640 MiB, and of tools. */
   public static final StoreSizes STANDARD = new StoreSizes(12 << 20, 24 << 20);
 
   public StoreSizes(int memtableBytes, long blockCacheBytes) {

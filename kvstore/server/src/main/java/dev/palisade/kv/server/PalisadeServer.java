@@ -31,6 +31,7 @@ import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.etcd.HealthReads;
 import dev.palisade.kv.server.etcd.StartGate;
 import dev.palisade.kv.server.eviction.EvictionHook;
+import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.server.observe.AnomalyWatch;
 import dev.palisade.kv.server.observe.CallEvents;
 import dev.palisade.kv.server.observe.Canary;
@@ -184,7 +185,8 @@ public final class PalisadeServer implements AutoCloseable {
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     members = new MemberUpkeep(config, node);
-    PeerCalls peers = new PeerCalls(node.calls(), clientThread.loop(), clients);
+    long forwardedBytes = config.memory().get(Budget.FORWARDED_BYTES);
+    PeerCalls peers = new PeerCalls(node.calls(), clientThread.loop(), clients, forwardedBytes);
     edge = openEdge(new CallEvents(diagnostics.events(), tracing), peers, audit);
     Rehearsals.removeScratch(config.data()); // The log is locked, so no other process uses it.
     space = measureSpace();

@@ -9,7 +9,7 @@ package dev.palisade.kv.edge.admission;
  */
 public record ClientLimits(
     int connections, int calls, Watches watches, LongAnswers longAnswers, Requests requests) {
-  /** Those of the smallest node. */
+  /** Those of a node of 640 MiB. */
   public static final ClientLimits STANDARD =
       new ClientLimits(
           2_000,

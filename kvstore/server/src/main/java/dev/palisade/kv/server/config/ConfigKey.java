@@ -151,7 +151,7 @@ public enum ConfigKey {
   SNAPSHOT_LOG_BYTES(
       Group.STORAGE,
       number(65_536, 1L << 40).byDefault(256 << 20),
-      "a node takes a snapshot of its state after this many bytes of log or 350000 entries; some"
+      "a node takes a snapshot of its state after this many bytes of log or at most 350000 entries; some"
           + " nodes do so earlier, after half as much at the earliest, so that not all are busy"
           + " with it at the same time"),
   SNAPSHOT_KEEP_LOG_BYTES(
@@ -247,7 +247,7 @@ public enum ConfigKey {
       "how many connections clients may have, on both ports together"),
   MAX_OPEN_CALLS(
       Group.LIMITS,
-      budget(Budget.CALLS, 4_096, 100_000_000),
+      budget(Budget.CALLS, 2_048, 100_000_000),
       "how many calls and streams may be open; streams may take seven eighths, and one connection half of what the others leave"),
   MAX_WATCHES(
       Group.LIMITS,

@@ -275,7 +275,7 @@ public record ServerConfig(
     SecurityConfig security = new GivenSecurity(given).config(Audit.read(given));
     return new ServerConfig(
         cluster,
-        StorageSettings.read(given),
+        StorageSettings.read(given, memory),
         new ListenSettings(given, cluster.own(), security.hasClientTls()).read(),
         security,
         EtcdSettings.read(given),

@@ -33,7 +33,7 @@ public record SettingType(Values values, @Nullable String standard) {
     return new SettingType(new Range(least, most, null), null);
   }
 
-  /** Its default is the budget of the smallest node. */
+  /** Its default is the budget of a node of 640 MiB. */
   static SettingType budget(Budget budget, long least, long most) {
     return new SettingType(new Range(least, most, budget), Long.toString(budget.at(0)));
   }

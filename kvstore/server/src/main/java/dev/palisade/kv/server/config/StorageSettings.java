@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.kv.server.memory.Budget;
+import dev.palisade.kv.server.memory.MemoryPlan;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.nio.file.Path;
@@ -20,7 +22,7 @@ public record StorageSettings(
     boolean isQuota,
     boolean mayCutHistory) {
 
-  static StorageSettings read(GivenSettings given) {
+  static StorageSettings read(GivenSettings given, MemoryPlan memory) {
     int segmentBytes = (int) given.number(ConfigKey.SEGMENT_BYTES);
     if (segmentBytes % 4096 != 0) {
       throw given.wrong(ConfigKey.SEGMENT_BYTES, "is not a multiple of 4096");
@@ -32,7 +34,8 @@ public record StorageSettings(
         new SnapshotOptions(
             given.number(ConfigKey.SNAPSHOT_LOG_BYTES),
             given.number(ConfigKey.SNAPSHOT_KEEP_LOG_BYTES),
-            SnapshotOptions.DEFAULT.chunkBytes()),
+            SnapshotOptions.DEFAULT.chunkBytes(),
+            memory.get(Budget.LOG_ENTRIES)),
         given.number(ConfigKey.MAX_STATE_BYTES),
         given.isTrue(ConfigKey.ETCD_QUOTA),
         given.isTrue(ConfigKey.CUT_HISTORY) && !given.isTrue(ConfigKey.ETCD_STRICT));

@@ -12,7 +12,10 @@ public enum HeapUse {
   STATE,
   /** Two memtables, the newest versions and short values, with their indexes. */
   CACHES,
-  /** Its index, 32 bytes for each of 570,000 entries, and 4 MiB of its newest records. */
+  /**
+   * Its index, 32 bytes for each entry since the last snapshot and for 220,000 before it, and 4 MiB
+   * of its newest records.
+   */
   LOG,
   /** With TLS; without it, one takes two thirds. */
   CONNECTIONS,
@@ -42,7 +45,7 @@ public enum HeapUse {
                   + plan.get(Budget.VALUE_CACHE_BYTES))
               * 9
               / 8;
-      case LOG -> 22 << 20;
+      case LOG -> 32 * (plan.get(Budget.LOG_ENTRIES) + 220_000) + (4 << 20);
       case CONNECTIONS -> 17_500 * plan.get(Budget.CONNECTIONS);
       case CALLS ->
           3_500 * plan.get(Budget.CALLS)
@@ -54,7 +57,7 @@ public enum HeapUse {
           requestBytes(plan)
               + 250 * plan.get(Budget.IN_FLIGHT_OPERATIONS)
               + plan.get(Budget.ANSWER_BYTES);
-      case FORWARDED -> 26 << 20;
+      case FORWARDED -> plan.get(Budget.FORWARDED_BYTES) + (8 << 20);
       case APPLIER -> Math.max(24 << 20, 5 * plan.get(Budget.REQUEST_BYTES));
       case UNUSED -> requestBytes(plan) + plan.get(Budget.ANSWER_BYTES) / 3;
     };

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 
 /**
  * All budgets of a node. Those that the operator has chosen stay as they are. The others grow with
- * the size of the node as far as their sum fits, and are never below those of the smallest node. If
- * even these do not fit, the plan has {@link #warnings}: most nodes never reach all limits at once.
+ * the size of the node as far as their sum fits, but never fall below those of 640 MiB, or on a
+ * smaller node below those of 384. If even these do not fit, the plan has {@link #warnings}: most
+ * nodes never reach all limits at once.
  */
 public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
-  private static final long LEAST_MIB = 640;
 
   /** No budget grows beyond a node of this size, so that counts fit an int. */
   private static final long MOST_MIB = 1 << 20;
@@ -48,10 +48,12 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
           Budget.WATCH_KEY_BYTES.at(0)
               + Math.max(0, watches - Budget.WATCHES.at(0)) * KEY_BYTES_OF_WATCH);
     }
-    long moreMib = Math.clamp(process.size().orElse(0) >> 20, LEAST_MIB, MOST_MIB) - LEAST_MIB;
+    long mib = process.size().orElse(Budget.STANDARD_MIB << 20) >> 20;
+    long moreMib = Math.clamp(mib, Budget.LEAST_MIB, MOST_MIB) - Budget.STANDARD_MIB;
 
     MemoryPlan plan = grown(process, moreMib, chosen);
-    while (moreMib > 0 && plan.heapBytes() > process.heap()) {
+    long least = moreMib < 0 ? Budget.LEAST_MIB - Budget.STANDARD_MIB : 0;
+    while (moreMib > least && plan.heapBytes() > process.heap()) {
       moreMib -= 1 + moreMib / 256;
       plan = grown(process, moreMib, chosen);
     }

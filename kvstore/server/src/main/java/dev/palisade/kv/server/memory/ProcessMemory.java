@@ -34,7 +34,7 @@ public record ProcessMemory(
           Budget.VALUE_CACHE_BYTES, "palisade.value.cache.mib",
           Budget.BLOCK_CACHE_BYTES, "palisade.block.cache.mib");
 
-  /** The heap and the direct memory of the smallest node. */
+  /** The heap and the direct memory of a node of 640 MiB. */
   public static final ProcessMemory STANDARD = of(384L << 20, 104L << 20, new Properties());
 
   public static ProcessMemory ofThisJvm() {

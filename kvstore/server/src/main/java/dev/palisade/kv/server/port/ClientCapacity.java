@@ -67,7 +67,7 @@ public final class ClientCapacity {
 
   /**
    * Clients get what the node leaves. A small database needs few files, so a low limit still gives
-   * them seven eighths of it, up to the connections of the smallest node.
+   * them seven eighths of it, up to the connections of a node of 640 MiB.
    *
    * @param files negative if there is no limit
    */

@@ -22,12 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerCalls implements Peers {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
-  /**
-   * Of the frames that wait for the thread that serves clients. One peer's share holds the largest
-   * call.
-   */
-  private static final long MOST_WAITING_BYTES = 18 << 20;
-
   private static final int FRAME_OVERHEAD_BYTES = 256;
 
   private final CallLinks links;
@@ -35,12 +29,18 @@ public final class PeerCalls implements Peers {
   private final ClientLoop clients;
 
   /** Bytes by the number of the peer. */
-  private final Shares<Integer> waiting = new Shares<>(MOST_WAITING_BYTES);
+  private final Shares<Integer> waiting;
+
+  /** A larger frame counts as this much, so that it fits the share of its peer. */
+  private final long mostCountedBytes;
 
   /**
    * @param thread the one that serves clients
+   * @param mostWaitingBytes of the frames that wait for it
    */
-  public PeerCalls(CallLinks links, Executor thread, ClientLoop clients) {
+  public PeerCalls(CallLinks links, Executor thread, ClientLoop clients, long mostWaitingBytes) {
+    waiting = new Shares<>(mostWaitingBytes);
+    mostCountedBytes = mostWaitingBytes * 2 / 3;
     this.links = links;
     this.thread = thread;
     this.clients = clients;
@@ -52,7 +52,7 @@ public final class PeerCalls implements Peers {
         new CallLinks.Listener() {
           @Override
           public void received(NodeId from, ByteString bytes) {
-            if (waiting.take(from.value(), FRAME_OVERHEAD_BYTES + bytes.size())) {
+            if (waiting.take(from.value(), counted(bytes))) {
               clients.run(() -> take(from, bytes, edge));
             }
           }
@@ -64,8 +64,12 @@ public final class PeerCalls implements Peers {
         });
   }
 
+  private long counted(ByteString frame) {
+    return Math.min(FRAME_OVERHEAD_BYTES + frame.size(), mostCountedBytes);
+  }
+
   private void take(NodeId from, ByteString bytes, Edge edge) {
-    waiting.giveBack(from.value(), FRAME_OVERHEAD_BYTES + bytes.size());
+    waiting.giveBack(from.value(), counted(bytes));
     try {
       if (FieldLimit.allows(bytes, ForwardFrame.getDescriptor())) {
         edge.received(from, ForwardFrame.parseFrom(bytes));

@@ -8,7 +8,7 @@ package dev.palisade.kv.state.store;
  * @param pieceKeys a command that deletes more keys is written in pieces
  */
 public record StateSizes(int versionCacheBytes, int valueCacheBytes, int pieceKeys) {
-  /** Those of the smallest node, and of tools. */
+  /** Those of a node of 640 MiB, and of tools. */
   public static final StateSizes STANDARD = new StateSizes(12 << 20, 0, 10_000);
 
   /** For a second state in a node, for which little heap is left. */
