@@ -44,6 +44,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of one node with its edge, in one thread and with a manual clock. The replica, its log
@@ -67,6 +69,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
   private long wallOriginMillis = 1_000_000;
   private long lookMillis;
+  private @Nullable List<Runnable> heldGets;
   private long nowNanos = 1_000_000_000;
 
   /** Whether the log is written when time passes. */
@@ -303,6 +306,26 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
         () -> {
           read.run(view, () -> sleep(PAUSE_MILLIS));
           view.close();
+        });
+  }
+
+  /** From now on, gets wait in this list, as they do for a slow disk. */
+  public void holdGetsIn(List<Runnable> list) {
+    heldGets = list;
+  }
+
+  @Override
+  public void runGet(Runnable here, Supplier<StateView> views, LongRead aside) {
+    if (heldGets == null) {
+      here.run();
+      return;
+    }
+    StateView view = views.get();
+    heldGets.add(
+        () -> {
+          try (view) {
+            aside.run(view, () -> {});
+          }
         });
   }
 

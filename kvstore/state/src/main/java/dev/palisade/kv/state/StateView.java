@@ -98,7 +98,7 @@ public final class StateView implements AutoCloseable {
   }
 
   /** The same for a caller that can read the {@link #pairs} of a long answer afterwards. */
-  public Query.Answer read(Query.Scan query, Deferral deferral, Runnable pause) {
+  public Query.Answer read(Query query, Deferral deferral, Runnable pause) {
     interrupted =
         interrupted == null ? new KeyReader(keyspace, past, counts, deferral) : interrupted;
     Query.Answer answer = reads.answer(query, interrupted, pause);

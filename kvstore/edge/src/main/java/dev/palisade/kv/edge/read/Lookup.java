@@ -111,6 +111,17 @@ final class Lookup extends Reading {
       noteEnded(root.allTokens());
     }
     long newestRevision = state().revision();
+    Query query = lookup.query();
+    if (query instanceof Query.Get
+        || query instanceof Query.Range range && range.isOfSingleKeys()) {
+      lookups.readKey(
+          () -> readHere(newestRevision), state()::view, new ScanRead(query, newestRevision));
+    } else {
+      readHere(newestRevision);
+    }
+  }
+
+  private void readHere(long newestRevision) {
     if (!(lookup.query() instanceof Query.Scan scan)) {
       read(state().read(lookup.query()), newestRevision, state()::view);
     } else if (!scan.isOfSingleKeys() || !readIfShort(scan, newestRevision)) {
@@ -170,12 +181,12 @@ final class Lookup extends Reading {
     }
   }
 
-  /** Reads a range or a list for as long as its caller waits. */
+  /** Reads from a view for as long as its caller waits. */
   private final class ScanRead implements RangeReader.LongRead {
-    private final Query.Scan scan;
+    private final Query scan;
     private final long newestRevision;
 
-    ScanRead(Query.Scan scan, long newestRevision) {
+    ScanRead(Query scan, long newestRevision) {
       this.scan = scan;
       this.newestRevision = newestRevision;
     }

@@ -17,6 +17,7 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.clock.Hlc;
 import dev.palisade.raft.clock.HybridClock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Admits the reads of keys, fences and roles, and runs the long ones aside. Thread-safe. */
@@ -67,6 +68,11 @@ public final class Lookups {
   /** Runs a read on another thread than the applying one; {@link #longReadEnded} must follow. */
   void readLong(Connection connection, StateView view, RangeReader.LongRead read) {
     reader.run(connection, view, read);
+  }
+
+  /** See {@link RangeReader#runGet}; {@link #longReadEnded} must follow a read aside. */
+  void readKey(Runnable here, Supplier<StateView> view, RangeReader.LongRead aside) {
+    reader.runGet(here, view, aside);
   }
 
   /** No turn of the replica follows a long read, so this asks for the one that sends its answer. */

@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.read;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.state.StateView;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs reads that may take long on another thread than the applying one. Each sees the state as it
@@ -21,6 +22,11 @@ public interface RangeReader {
    */
   default void runStep(Connection connection, StateView view, LongRead step) {
     run(connection, view, step);
+  }
+
+  /** Reads one key: here, or on another thread and a view while such reads wait for the disk. */
+  default void runGet(Runnable here, Supplier<StateView> view, LongRead aside) {
+    here.run();
   }
 
   /**

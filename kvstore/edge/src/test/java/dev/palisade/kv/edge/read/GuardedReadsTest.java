@@ -23,6 +23,8 @@ import dev.palisade.proto.kv.PastRefusal;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.proto.kv.Result;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +85,29 @@ class GuardedReadsTest {
       assertThat(refusal.getFenced().getState().getHolder()).isEqualTo("B");
     }
     assertThat(ask(get(chief)).hasGet()).isTrue();
+  }
+
+  @Test
+  void aGetThatWaitsForTheDiskHoldsUpNoWriteAndSeesTheStateOfItsToken() throws Exception {
+    Guard job = grant("job", "A");
+    ask(put(1, "a", "1"));
+    Result onTheApplier = ask(get(job));
+    List<Runnable> held = new ArrayList<>();
+    node.holdGetsIn(held);
+    TestClient reader = new TestClient(node);
+    reader.send(get(job).setId(1).setTimeoutMillis(60_000));
+    node.settle();
+
+    grant("job", "B");
+    assertThat(ask(put(1, "a", "2")).hasPut()).isTrue();
+    assertThat(reader.results).isEmpty();
+    held.forEach(Runnable::run);
+    node.settle();
+
+    assertThat(reader.results)
+        .singleElement()
+        .extracting(Result::getGet)
+        .isEqualTo(onTheApplier.getGet());
   }
 
   @Test

@@ -17,6 +17,8 @@ import dev.palisade.raft.jobs.Worker;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * ones: each read first runs for at most 2 ms on the first thread. If that is not enough, it
  * continues on the second, which has a low priority. The number of waiting reads is limited, in
  * total and for each connection, so that no client keeps the others from reading. A third thread
- * runs the steps of long answers and of watches that catch up. Thread-safe.
+ * runs the steps of long answers and of watches that catch up, and four more the gets that wait for
+ * the disk. Thread-safe.
  */
 public final class LongReads implements RangeReader {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
@@ -47,6 +50,9 @@ public final class LongReads implements RangeReader {
   /** An operator must not wait behind the reads that cause the trouble. */
   private static final Job INSPECTOR = reader("inspector", Job.LIMITED_BY_CALLERS);
 
+  private static final Job GETS = reader("key-reader", WAITING);
+  private static final int KEY_READERS = 4;
+
   private final Jobs jobs;
 
   /** Waiting and running reads on both threads. */
@@ -56,19 +62,31 @@ public final class LongReads implements RangeReader {
   private final Worker second;
   private final Worker steps;
   private final Worker inspector;
+  private final List<Worker> keyReaders;
+  private final LongSupplier clockOfGets;
+
+  // Only the applying thread touches them.
+  private final DiskWaits diskWaits = new DiskWaits();
+  private int nextKeyReader;
 
   public LongReads(Jobs jobs) {
+    this(jobs, System::nanoTime);
+  }
+
+  LongReads(Jobs jobs, LongSupplier clockOfGets) {
+    this.clockOfGets = clockOfGets;
     this.jobs = jobs;
     jobs.atStop(this::reportUnfinished);
     second = jobs.start(SECOND); // It stops last, because the first hands reads to it.
     inspector = jobs.start(INSPECTOR);
     steps = jobs.start(STEPS);
+    keyReaders = Stream.generate(() -> jobs.start(GETS)).limit(KEY_READERS).toList();
     first = jobs.start(FIRST);
     jobs.measure(() -> List.of(new QueueUse("long_reads", underWay.get(), WAITING + 1)));
   }
 
   private void reportUnfinished() {
-    if (!Stream.of(first, second, steps, inspector).allMatch(each -> each.endsWithin(0))) {
+    if (!hasEnded()) {
       LOG.warn("a long read did not end within {} s", Stop.USUAL_MILLIS / 1_000);
     }
   }
@@ -89,22 +107,45 @@ public final class LongReads implements RangeReader {
     runOn(steps, view, step);
   }
 
+  /** If the next reader has no room, the applier waits for the disk after all. */
+  @Override
+  public void runGet(Runnable here, Supplier<StateView> view, LongRead aside) {
+    long began = clockOfGets.getAsLong();
+    if (diskWaits.areLong(began)) {
+      nextKeyReader = (nextKeyReader + 1) % KEY_READERS;
+      if (!offer(keyReaders.get(nextKeyReader), view.get(), aside)) {
+        here.run();
+      }
+    } else {
+      here.run();
+      diskWaits.observe(began, clockOfGets.getAsLong());
+    }
+  }
+
   /** Runs a search for an operator. The caller limits their number and their work. */
   public void inspect(StateView view, LongRead search) {
     runOn(inspector, view, search);
   }
 
   private void runOn(Worker thread, StateView view, LongRead step) {
+    if (!offer(thread, view, step)) {
+      step.failed("this node stops");
+    }
+  }
+
+  /** Closes the view in either case. */
+  private boolean offer(Worker thread, StateView view, LongRead step) {
     Runnable work =
         () -> {
           try (view) {
             runGuarded(view, step, () -> {});
           }
         };
-    if (!thread.offer(work)) {
+    boolean isTaken = thread.offer(work);
+    if (!isTaken) {
       view.close();
-      step.failed("this node stops");
     }
+    return isTaken;
   }
 
   /** Like {@link #run}, for a read that always takes long and never pauses. */
@@ -210,6 +251,7 @@ public final class LongReads implements RangeReader {
 
   /** Whether no read runs here or will run. */
   public boolean hasEnded() {
-    return Stream.of(first, second, steps, inspector).allMatch(each -> each.endsWithin(0));
+    return Stream.concat(Stream.of(first, second, steps, inspector), keyReaders.stream())
+        .allMatch(each -> each.endsWithin(0));
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -135,6 +136,20 @@ class LongReadsTest {
       }
     }
     assertThat(greedy.addLongReads(0)).isZero();
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void getsThatWaitForTheDiskRunAsideAndNoneIsRefusedWhenTheReadersAreFull() {
+    AtomicLong millisHere = new AtomicLong();
+    try (Jobs jobs = Jobs.withoutNode()) {
+      LongReads reads = new LongReads(jobs, () -> millisHere.get() * 1_000_000);
+      for (int i = 0; i < 400; i++) {
+        reads.runGet(millisHere::incrementAndGet, machine::view, new Read());
+      }
+      goOn.countDown();
+    }
+    assertThat(done).hasSizeBetween(4 * 64, 4 * 65).hasSize(400 - millisHere.intValue());
     assertThat(failures).isEmpty();
   }
 
