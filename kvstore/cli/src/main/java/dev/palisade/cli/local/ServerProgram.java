@@ -98,11 +98,7 @@ public final class ServerProgram {
     List<String> command = new ArrayList<>();
     command.add(JavaProgram.java());
     command.addAll(jvmOptions(options));
-    List<String> further = furtherJvmOptions();
-    if (further.stream().anyMatch(flag -> flag.matches("(-Xmx|-XX:MaxHeapSize=).*"))) {
-      command.add("-Xms64m"); // The JVM would refuse a maximum heap below our initial one.
-    }
-    command.addAll(further);
+    command.addAll(furtherJvmOptions());
     command.addAll(from);
     command.addAll(List.of(main));
     return command;

@@ -94,8 +94,4 @@ size_server() {
   [ "$more" -ge 384 ] || return 0
   # Each trim walks through the holes in the cache of the database, and stops its readers.
   memory="$memory -XX:TrimNativeHeapInterval=60000"
-  # Huge pages make memory cheaper to reach, above all in a virtual machine, but more is resident.
-  if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
-    memory="$memory -XX:+UseTransparentHugePages"
-  fi
 }
