@@ -41,6 +41,9 @@ final class FoundingWarmUp {
   private static final int MEMBERS = 3;
   private static final int SIGNATURES = 100;
 
+  /** Only a node without clients practises. */
+  private static final long QUIET_MILLIS = 3_000;
+
   private final Path folder;
 
   private final List<String> endpoints;
@@ -68,6 +71,7 @@ final class FoundingWarmUp {
       for (Future<NodeSupervisor> node : threads.invokeAll(starts, 2, TimeUnit.MINUTES)) {
         running.add(node.get());
       }
+      Thread.sleep(QUIET_MILLIS);
       new EtcdWarmUp(1_500, 2).run(List.of(), endpoints.subList(MEMBERS, 2 * MEMBERS), client);
     } finally {
       running.forEach(NodeSupervisor::stop);

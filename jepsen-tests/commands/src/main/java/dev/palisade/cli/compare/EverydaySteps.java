@@ -59,7 +59,7 @@ final class EverydaySteps implements Scenario.Steps {
 
   private static RigCluster start(EtcdApiContender system, TemporaryFolder folder)
       throws IOException, InterruptedException {
-    return system.nodes().setup().withTls().withEtcdApi().startIn(folder);
+    return system.nodes().setup().asEtcdIsRun().withEtcdApi().startIn(folder);
   }
 
   /** On a cluster of its own; otherwise the first figures would be those of this JVM. */

@@ -124,10 +124,14 @@ public final class ClusterSetup {
     return this;
   }
 
-  /** Peers and clients use mutual TLS; clients get theirs from {@link Cluster#clientTls}. */
-  public ClusterSetup withTls() {
+  /**
+   * Peers and clients use mutual TLS, and Palisade starts to serve as {@code palisade etcd} does.
+   * Clients get their certificate from {@link Cluster#clientTls}.
+   */
+  public ClusterSetup asEtcdIsRun() {
     if (system instanceof PalisadeSystem palisade) {
       palisade.enableTls();
+      flags(_ -> List.of("--await-first-leader=true"));
     } else {
       ((EtcdSystem) system).enableTls();
     }

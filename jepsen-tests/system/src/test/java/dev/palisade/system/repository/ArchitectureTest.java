@@ -431,6 +431,7 @@ class ArchitectureTest {
                               "dev.palisade.kv.rocks.AwaitedBatch",
                               "dev.palisade.kv.backup.targets.HedgedCalls",
                               "dev.palisade.kv.server.takeover.FormerPeers",
+                              "dev.palisade.kv.server.etcd.PracticePort",
                               "dev.palisade.kv.server.bootstrap.Founder",
                               TRANSPORT + ".BootstrapPort"))))
           .should()

@@ -29,6 +29,7 @@ import dev.palisade.kv.server.etcd.EtcdPort;
 import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.etcd.HealthReads;
+import dev.palisade.kv.server.etcd.Practice;
 import dev.palisade.kv.server.etcd.StartGate;
 import dev.palisade.kv.server.eviction.EvictionHook;
 import dev.palisade.kv.server.memory.Budget;
@@ -82,6 +83,7 @@ import dev.palisade.raft.runtime.RaftNode;
 import dev.palisade.raft.runtime.SystemTime;
 import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -136,6 +138,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final Edge edge;
   private final SpaceWatch space;
   private final SnapshotService snapshots;
+  private final ClientCapacity capacity;
   private final ClientPort port;
 
   private final EtcdProbes probes;
@@ -199,7 +202,7 @@ public final class PalisadeServer implements AutoCloseable {
             leadership,
             () -> state.machine().revision(),
             config.isNativeApiEncrypted() ? tls.clients() : null);
-    ClientCapacity capacity = ClientCapacity.of(edge.limits());
+    capacity = ClientCapacity.of(edge.limits());
     ClientConnections accepted = new ClientConnections(capacity, connections);
     figures =
         new ServerFigures(
@@ -607,7 +610,24 @@ public final class PalisadeServer implements AutoCloseable {
           upkeep,
           Canary.JOB.every(1_000 * config.failures().canarySeconds()),
           () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
+      if (config.listen().etcd() instanceof ServerConfig.Etcd ofEtcd
+          && ofEtcd.awaitsFirstLeader()) {
+        startPractice();
+      }
     }
+  }
+
+  private void startPractice() {
+    SslContext context =
+        tls.clients() instanceof Tls own ? own.acceptingAnonymousClients(config.clusterId()) : null;
+    upkeep
+        .start(Practice.JOB)
+        .execute(
+            new Practice(
+                context,
+                probes.gate()::isOpen,
+                () -> capacity.traffic().receivedBytes(),
+                () -> !node.monitor().writesSlowly() && canary.practise()));
   }
 
   private void startBackup(NodeStorage nodeStorage) {

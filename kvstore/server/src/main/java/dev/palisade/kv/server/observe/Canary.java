@@ -84,6 +84,12 @@ public final class Canary {
     return known == null || System.nanoTime() - lastNanos > VALID_NANOS ? refresh() : known;
   }
 
+  /** Runs a check that counts for nothing, only so that its code gets compiled. */
+  public boolean practise() {
+    return ask(Operation.newBuilder().setTxn(write())) != null
+        && ask(read(Consistency.LINEARIZABLE)) != null;
+  }
+
   private HealthCheck refresh() {
     HealthCheck now = run();
     // A client that left says nothing about this node.
