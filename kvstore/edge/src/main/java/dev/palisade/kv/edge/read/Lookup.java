@@ -113,7 +113,7 @@ final class Lookup extends Reading {
     long newestRevision = state().revision();
     Query query = lookup.query();
     if (query instanceof Query.Get
-        || query instanceof Query.Range range && range.isOfSingleKeys()) {
+        || (query instanceof Query.Range range && range.isOfSingleKeys())) {
       lookups.readKey(
           () -> readHere(newestRevision), state()::view, new ScanRead(query, newestRevision));
     } else {
