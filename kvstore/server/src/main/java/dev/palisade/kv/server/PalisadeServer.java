@@ -610,24 +610,23 @@ public final class PalisadeServer implements AutoCloseable {
           upkeep,
           Canary.JOB.every(1_000 * config.failures().canarySeconds()),
           () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
+      Worker practice = upkeep.start(Practice.JOB);
       if (config.listen().etcd() instanceof ServerConfig.Etcd ofEtcd
           && ofEtcd.awaitsFirstLeader()) {
-        startPractice();
+        practiseOn(practice);
       }
     }
   }
 
-  private void startPractice() {
+  private void practiseOn(Worker thread) {
     SslContext context =
         tls.clients() instanceof Tls own ? own.acceptingAnonymousClients(config.clusterId()) : null;
-    upkeep
-        .start(Practice.JOB)
-        .execute(
-            new Practice(
-                context,
-                probes.gate()::isOpen,
-                () -> capacity.traffic().receivedBytes(),
-                () -> !node.monitor().writesSlowly() && canary.practise()));
+    thread.execute(
+        new Practice(
+            context,
+            probes.gate()::isOpen,
+            () -> capacity.traffic().receivedBytes(),
+            () -> !node.monitor().writesSlowly() && canary.practise()));
   }
 
   private void startBackup(NodeStorage nodeStorage) {
