@@ -88,7 +88,7 @@ record DrivenSteps(String name, DriverPlan plan) implements Scenario.Steps {
     return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Connects anew for each attempt, because gRPC's pauses between connects would count too. */
+  /** Each attempt opens a new connection, so that gRPC's backoff does not count. */
   private static void awaitPut(RigCluster cluster) throws IOException, InterruptedException {
     List<String> endpoints = cluster.etcdEndpoints();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(RESTART_SECONDS);

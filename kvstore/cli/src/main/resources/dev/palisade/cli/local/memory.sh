@@ -5,7 +5,6 @@
 
 # Sets 'mib' to the share of one server among $1 on this machine, from 640 to 4096. Together they
 # take a quarter of the machine, and at most three quarters of their container or service.
-# Only a container of less than 640 MiB makes a node smaller, down to 384.
 # $2 is the root of the file system, for tests.
 share_of_machine() {
   machine=0
@@ -19,8 +18,7 @@ share_of_machine() {
   limit_of_groups "$2"
   if [ -n "$limit" ]; then mib=$((limit - limit / 4 < mib ? limit - limit / 4 : mib)); fi
   mib=$((mib / $1))
-  least=$((${limit:-640} < 640 ? 384 : 640))
-  mib=$((mib < least ? least : mib > 4096 ? 4096 : mib))
+  mib=$((mib < 640 ? 640 : mib > 4096 ? 4096 : mib))
 }
 
 # Sets 'limit' to the lowest limit of this process's control groups in MiB; empty if there is none.

@@ -58,15 +58,12 @@ class ServerMemoryTest {
   }
 
   @Test
-  void onlyAContainerThatIsTooSmallForTheStandardSizeMakesANodeSmaller() throws IOException {
+  void aSmallContainerKeepsTheStandardLimitsUntilItsOperatorChoosesASize() throws IOException {
     write("proc/self/cgroup", "0::/");
-    write("sys/fs/cgroup/memory.max", Long.toString(640L << 20));
-    assertThat(flags(3, Map.of())).contains("-Dpalisade.memory.mib=640");
     write("sys/fs/cgroup/memory.max", Long.toString(512L << 20));
-    assertThat(flags(1, Map.of())).isEqualTo(sized("384m"));
-    assertThat(plan("").warnings()).isEmpty();
-    write("sys/fs/cgroup/memory.max", Long.toString(256L << 20));
-    assertThat(plan("").warnings()).singleElement().asString().contains("allows 256 MiB");
+    assertThat(plan("").clientLimits()).isEqualTo(ClientLimits.STANDARD);
+    assertThat(plan("").warnings()).singleElement().asString().contains("allows 512 MiB");
+    assertThat(plan("384m").warnings()).isEmpty();
   }
 
   @Test
