@@ -130,6 +130,21 @@ class BootstrapTest {
   }
 
   @Test
+  void noFounderWaitsUntilTheOthersRun() throws Exception {
+    List<Future<ServerConfig>> founders =
+        Stream.of(a, b)
+            .map(
+                each ->
+                    threads.submit(
+                        () ->
+                            Bootstrap.run(each.flags(false, a, b), null, each::settings, () -> {})))
+            .toList();
+
+    assertThat(founders.getFirst().get().clusterId())
+        .isEqualTo(founders.getLast().get().clusterId());
+  }
+
+  @Test
   void whatIsLeftOfAMemberFoundsNoCluster() throws Exception {
     for (String left : List.of("proxy", "bootstrap/identity", "outdated-etcd")) {
       Files.createDirectories(a.data().resolve("bootstrap"));

@@ -81,6 +81,7 @@ public final class Founder implements AutoCloseable {
   private final BootstrapPort port;
   private final BlockingQueue<Consumer<Newcomer>> inputs = new ArrayBlockingQueue<>(MOST_WAITING);
   private final Map<String, Long> warnedAtNanos = new HashMap<>();
+  private final Farewell farewell = new Farewell();
 
   /**
    * Opens the port for peers.
@@ -194,7 +195,11 @@ public final class Founder implements AutoCloseable {
   }
 
   private Identity await(Newcomer newcomer) throws IOException, InterruptedException {
-    port.onCall(peer -> inputs.offer(it -> it.calledBy(peer, System.nanoTime())));
+    port.onCall(
+        peer -> {
+          farewell.calledBy(peer);
+          inputs.offer(it -> it.calledBy(peer, System.nanoTime()));
+        });
     Set<String> asked = ConcurrentHashMap.newKeySet();
     long beganNanos = System.nanoTime();
     try (Jobs jobs = Jobs.withoutNode()) {
@@ -216,6 +221,7 @@ public final class Founder implements AutoCloseable {
         }
         switch (decision) {
           case Decision.Start(var identity) -> {
+            farewell.await(Newcomer.PATIENCE_NANOS);
             return identity;
           }
           case Decision.Refuse(var why) ->
@@ -242,6 +248,7 @@ public final class Founder implements AutoCloseable {
     try {
       while (true) {
         PeerState state = ask(peer, mayBeEtcd);
+        farewell.answered(peer, state);
         inputs.put(newcomer -> newcomer.answered(peer, state));
         boolean hasFailed = state instanceof PeerState.Silent || state instanceof PeerState.Foreign;
         mayBeEtcd = hasFailed; // A node that has just closed its port would log the probe.
