@@ -73,7 +73,7 @@ class CleanSeedsTest {
             case LEASES ->
                 assertThat(totals.zombies()).as("holders that wrote too late").isPositive();
             case HOLDERS -> assertThat(totals.leaseHours()).as("hours of leases").isPositive();
-            case MEMBERSHIP ->
+            case MEMBERSHIP, LOST_DISKS ->
                 assertThat(totals.membershipsChanged()).as("changes of members").isPositive();
             default -> {}
           }

@@ -25,6 +25,10 @@ final class FoundingRun {
               for (int i = 0; i < TRIALS; i++) {
                 new FoundingTrial(scheduler, trace, Rng.of(scenario.seed(), "founding " + i)).run();
               }
+              for (int i = 0; i < TRIALS; i++) {
+                new FoundingTrial(scheduler, trace, Rng.of(scenario.seed(), "backup " + i))
+                    .runWithBackup();
+              }
             });
     return new RunReport(
         scenario,

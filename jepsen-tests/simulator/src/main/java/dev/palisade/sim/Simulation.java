@@ -14,6 +14,7 @@ import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.GrayFaults;
 import dev.palisade.sim.fault.Hardship;
 import dev.palisade.sim.fault.Installer;
+import dev.palisade.sim.fault.LostDisks;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.fault.StuckApplier;
@@ -76,6 +77,9 @@ public final class Simulation {
   /** Only with {@link Profile#INSTALLER}. */
   private final @Nullable Installer installer;
 
+  /** Only with {@link Profile#LOST_DISKS}. */
+  private final @Nullable LostDisks disks;
+
   private Simulation(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
     this.scenario = scenario;
     long seed = scenario.seed();
@@ -91,12 +95,7 @@ public final class Simulation {
     boolean isWatched = isWhole || profile == Profile.WATCHES;
     boolean isLong = profile == Profile.ENDURANCE;
     isSlow = profile == Profile.STARVED || profile == Profile.ZONES;
-    if (profile == Profile.SPARES) {
-      settings = settings.forDetection(settings.nodes(), 2, new DetectorSettings(8, 500, false), 1);
-    }
-    if (profile == Profile.INSTALLER) {
-      settings = settings.forDetection(3, Installer.SPARES, settings.detectors(), 1);
-    }
+    settings = withSpares(settings, profile);
     settings =
         grows ? settings.grownFromOne() : isLong || isSlow ? settings.forLongRuns() : settings;
     world = new World(seed, settings, scenario.settings(), listener);
@@ -136,7 +135,20 @@ public final class Simulation {
     }
     applications = profile == Profile.APPLICATIONS ? new Applications(world, counts) : null;
     installer = profile == Profile.INSTALLER ? new Installer(world) : null;
+    disks = profile == Profile.LOST_DISKS ? new LostDisks(world) : null;
     beginConditions(profile);
+  }
+
+  private static Settings withSpares(Settings settings, Profile profile) {
+    return switch (profile) {
+      case SPARES ->
+          settings.forDetection(settings.nodes(), 2, new DetectorSettings(8, 500, false), 1);
+      case INSTALLER -> settings.forDetection(3, Installer.SPARES, settings.detectors(), 1);
+      case LOST_DISKS ->
+          settings.forDetection(
+              Math.clamp(settings.nodes(), 3, 5), LostDisks.SPARES, settings.detectors(), 1);
+      default -> settings;
+    };
   }
 
   private void beginConditions(Profile profile) {
@@ -209,7 +221,9 @@ public final class Simulation {
   }
 
   private void live() {
-    if (installer == null) {
+    if (disks != null) {
+      disks.begin(plan.chaosNanos());
+    } else if (installer == null) {
       world.membership().voters().forEach(voter -> world.node(voter).join());
     } else {
       installer.begin(plan.chaosNanos());
@@ -220,6 +234,13 @@ public final class Simulation {
     if (installer != null) {
       await(Oracle.FEATURE_LEVEL, 20 * SECOND, "the level for named members", installer::hasLevel);
       await(Oracle.MEMBERSHIP, 60 * SECOND, "all names and promotions", installer::settle);
+    }
+    if (disks != null) {
+      disks.settle();
+      world.scheduler().runUntil(world.scheduler().nowNanos() + 2 * SECOND); // Applications expire.
+      await(Oracle.MEMBERSHIP, 60 * SECOND, "full strength", disks::settle);
+      recover();
+      disks.requireThatTwinsWait();
     }
     if (isSlow) {
       CalmCheck.run(world); // While clients write, its followers always lag.

@@ -3,12 +3,14 @@ package dev.palisade.cli;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.kv.server.Bootstrap;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,10 +112,22 @@ final class ServerCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     NodeProcess process = new NodeProcess(options.environment().variables());
     options.namedTls().ifPresent(folder -> flags.put(ConfigKey.TLS.key(), folder));
-    Optional<Path> settings = Optional.ofNullable(file).map(options.environment()::path);
-    ServerConfig config =
-        ServerConfig.load(flags, options.environment().variables(), settings, process.memory());
+    ServerConfig config = load(Map.of(), process);
     process.begin(config, List.of());
+    boolean hasNames = config.cluster().lacksIds();
+    if (hasNames) {
+      process.service().send("READY=1"); // An empty node waits for its peers.
+      config =
+          Bootstrap.byNames(
+              config,
+              ids -> {
+                try {
+                  return load(ids, process);
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+              });
+    }
     NodeSupervisor node = process.start(config);
     // Do not wait for a leader: the first nodes of a cluster find one only after others have
     // started, too.
@@ -122,6 +136,12 @@ final class ServerCommand implements Callable<Integer> {
       stopWithStandardInput(options.environment().in());
     }
     if (node.await() == NodeSupervisor.End.REMOVED) {
+      if (hasNames) {
+        throw new CommandFailed(
+            ExitCode.REMOVED,
+            "%s holds %s, which was removed from its cluster or replaced. Start this member on its newer folder, or on an empty one; if 'palisade member list' lacks it, add it first"
+                .formatted(config.data(), config.self()));
+      }
       throw new CommandFailed(
           ExitCode.REMOVED,
           "node "
@@ -131,6 +151,13 @@ final class ServerCommand implements Callable<Integer> {
               + " 'palisade member add'");
     }
     return ExitCode.OK;
+  }
+
+  private ServerConfig load(Map<String, String> ids, NodeProcess process) throws IOException {
+    Map<String, String> all = new TreeMap<>(flags);
+    all.putAll(ids);
+    Optional<Path> settings = Optional.ofNullable(file).map(options.environment()::path);
+    return ServerConfig.load(all, options.environment().variables(), settings, process.memory());
   }
 
   /** A node of a temporary cluster stops when the process at the other end of this pipe ends. */

@@ -39,6 +39,14 @@ public final class MembershipChange {
         NONE.request.toBuilder().setByUrl(Member.newBuilder().addPeerUrls(peerUrl)).build());
   }
 
+  /** As {@link #addByUrl}, and the leader promotes the learner when it has caught up. */
+  public static MembershipChange addVoterByUrl(String peerUrl) {
+    return new MembershipChange(
+        NONE.request.toBuilder()
+            .setByUrl(Member.newBuilder().addPeerUrls(peerUrl).setAddedAsVoter(true))
+            .build());
+  }
+
   /**
    * Also adds this node as a learner.
    *

@@ -20,6 +20,7 @@ package dev.palisade.raft;
  *   <li>10: {@link #TRAILING_SLASH}
  *   <li>11: {@link #SWEEP_IN_STEPS}
  *   <li>12: {@link #ETCD_LEASES}
+ *   <li>13: {@link #SUCCESSORS}
  * </ul>
  */
 public final class FeatureLevel {
@@ -76,7 +77,12 @@ public final class FeatureLevel {
   /** From this level on, the leases that came from etcd keep etcd's rule of rights. */
   public static final int ETCD_LEASES = 12;
 
-  private static final int NEWEST = 12;
+  /**
+   * From this level on, a learner may have the name and the address of the voter that it replaces.
+   */
+  public static final int SUCCESSORS = 13;
+
+  private static final int NEWEST = 13;
 
   private FeatureLevel() {}
 

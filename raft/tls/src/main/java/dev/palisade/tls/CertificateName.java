@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * spiffe://CLUSTER/client/NAME} among its subject alternative names.
  *
  * @param clusterId the id of the cluster
- * @param name the id of the node, or the name of the client
+ * @param name the id or the name of the node, or the name of the client
  */
 public record CertificateName(long clusterId, Kind kind, String name) {
   /** The two kinds of callers. */
@@ -23,12 +23,17 @@ public record CertificateName(long clusterId, Kind kind, String name) {
     CLIENT
   }
 
+  /** The names of members that a certificate can have. None looks like an id. */
+  public static final String MEMBER = "[A-Za-z][A-Za-z0-9._-]{0,63}";
+
   private static final String SCHEME = "spiffe://";
 
   /** One spelling for each name, so that two certificates with one name look the same. */
   private static final Pattern FORM =
       Pattern.compile(
-          "spiffe://([1-9][0-9]{0,18})/(?:node/([1-9][0-9]{0,8})|client/([A-Za-z0-9._-]{1,64}))");
+          "spiffe://([1-9][0-9]{0,18})/(?:node/([1-9][0-9]{0,8}|"
+              + MEMBER
+              + ")|client/([A-Za-z0-9._-]{1,64}))");
 
   /** In X.509, the type of a subject alternative name that is a URI. */
   private static final int URI_NAME = 6;
@@ -36,6 +41,26 @@ public record CertificateName(long clusterId, Kind kind, String name) {
   /** The name of a node. */
   public static CertificateName ofNode(long clusterId, int node) {
     return new CertificateName(clusterId, Kind.NODE, Integer.toString(node));
+  }
+
+  /**
+   * The name of a node that keeps its certificate when it gets another id.
+   *
+   * @throws IllegalArgumentException if the name is not a {@link #MEMBER}
+   */
+  public static CertificateName ofMember(long clusterId, String name) {
+    if (!name.matches(MEMBER)) {
+      throw new IllegalArgumentException(
+          "invalid node '"
+              + name
+              + "'; expected an id, or a letter and up to 63 letters, digits, dots, hyphens or underscores");
+    }
+    return new CertificateName(clusterId, Kind.NODE, name);
+  }
+
+  /** Whether it names a node by its name, and not by its id. */
+  public boolean isOfMember() {
+    return kind == Kind.NODE && name.matches(MEMBER);
   }
 
   /**

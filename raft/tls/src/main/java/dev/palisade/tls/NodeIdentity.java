@@ -14,9 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param clientHost where the cluster sends clients for this node; null if clients see another
  *     certificate
  * @param peerHost where peers dial this node; null if they see another certificate
+ * @param member its name; null if it has none
  */
 public record NodeIdentity(
-    CertificateName name, @Nullable String clientHost, @Nullable String peerHost) {
+    CertificateName name,
+    @Nullable String clientHost,
+    @Nullable String peerHost,
+    @Nullable String member) {
+  /** A node without a name. */
+  public NodeIdentity(
+      CertificateName name, @Nullable String clientHost, @Nullable String peerHost) {
+    this(name, clientHost, peerHost, null);
+  }
 
   /** In TLS 1.3, a cipher suite names no kind of key. */
   private static final String ANY_KEY = "UNKNOWN";
@@ -98,8 +107,12 @@ public record NodeIdentity(
           : Optional.of("the host " + host + ", by which peers know this node");
     }
     for (CertifiedKey key : credentials.keys()) {
-      if (!CertificateName.of(key.certificate()).equals(Optional.of(name))) {
-        return Optional.of("the URI of this node, " + name + ", which peer-identity=uri demands");
+      if (CertificateName.of(key.certificate())
+          .filter(
+              found -> found.equals(name) || (found.isOfMember() && found.name().equals(member)))
+          .isEmpty()) {
+        String uri = member == null ? name.uri() : name + " or one with the name " + member;
+        return Optional.of("the URI of this node, " + uri + ", which peer-identity=uri demands");
       }
     }
     return Optional.empty();

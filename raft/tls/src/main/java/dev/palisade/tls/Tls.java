@@ -206,21 +206,50 @@ public final class Tls implements AutoCloseable {
 
   /** For a connection to a peer, whatever its id: its certificate must have the dialled host. */
   public SslContext toPeers() {
-    return connecting(() -> current, Trust.ServerNames.HOST, rules.peers()::check);
+    return connecting(
+        () -> current,
+        Trust.ServerNames.HOST,
+        namesPeersByUri() && member().isPresent()
+            ? certificate -> requireNode(certificate, 0)
+            : rules.peers()::check);
+  }
+
+  /** The URI of this program's certificate, if that names a member. */
+  public Optional<CertificateName> member() {
+    try {
+      return isAnonymous()
+          ? Optional.empty()
+          : CertificateName.of(current.own().certificate()).filter(CertificateName::isOfMember);
+    } catch (CertificateException ambiguous) {
+      return Optional.empty();
+    }
+  }
+
+  /** Named members draw their cluster's id, so their certificates keep the number of their CA. */
+  private long certified(long clusterId) {
+    return member().map(CertificateName::clusterId).orElse(clusterId);
   }
 
   /** For a connection to a node of this cluster: accepts no other node in its place. */
   public SslContext toNode(long clusterId, int node) {
+    return toNode(clusterId, () -> new ExpectedPeer(node, null, ""));
+  }
+
+  /** The same for a node that may have a name; each handshake asks for it. */
+  public SslContext toNode(long clusterId, Supplier<ExpectedPeer> peer) {
     if (!namesPeersByUri()) {
       return toPeers();
     }
-    CertificateName expected = CertificateName.ofNode(clusterId, node);
+
     return connecting(
         () -> current,
         Trust.ServerNames.RULE,
         certificate -> {
           CertificateName found = requireNode(certificate, clusterId);
-          if (!found.equals(expected)) {
+          ExpectedPeer node = peer.get();
+          if (!node.holds(certificate)) {
+            Object expected =
+                found.isOfMember() ? node : CertificateName.ofNode(clusterId, node.id());
             throw new CertificateException("expected " + expected + ", but it is " + found);
           }
         });
@@ -344,9 +373,9 @@ public final class Tls implements AutoCloseable {
           rules.acceptsAsEtcd()
               ? CertificateName.ifClaimed(certificate)
               : CertificateName.of(certificate);
-      if (name.isPresent() && name.get().clusterId() != clusterId) {
+      if (name.isPresent() && name.get().clusterId() != certified(clusterId)) {
         throw new CertificateException(
-            name.get() + " belongs to another cluster than this one, " + clusterId);
+            name.get() + " belongs to another cluster than this one, " + certified(clusterId));
       }
     };
   }
@@ -359,8 +388,8 @@ public final class Tls implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new CertificateException("it has no name spiffe://CLUSTER/node/ID of a node"));
-    if (name.kind() != CertificateName.Kind.NODE || name.clusterId() != clusterId) {
-      throw new CertificateException(name + " is not a node of cluster " + clusterId);
+    if (name.kind() != CertificateName.Kind.NODE || name.clusterId() != certified(clusterId)) {
+      throw new CertificateException(name + " is not a node of cluster " + certified(clusterId));
     }
     return name;
   }

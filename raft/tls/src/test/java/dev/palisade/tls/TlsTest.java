@@ -48,6 +48,20 @@ class TlsTest {
   }
 
   @Test
+  void aCertificateWithANameSpeaksForThatMemberUnderAnyIds() throws Exception {
+    Tls a = Tls.open(certificates.issueMember("a", HOSTS));
+    SslContext b = Tls.open(certificates.issueMember("b", HOSTS)).acceptingNodes(99);
+
+    assertThat(
+            Handshake.run(a.toNode(99, () -> new ExpectedPeer(5, "b", "db1.example")), b).isValid())
+        .isTrue();
+    assertRefused(a.toNode(99, () -> new ExpectedPeer(5, "c", "db1.example")), b, "expected");
+    assertRefused(a.toNode(99, () -> new ExpectedPeer(5, null, "db1.example")), b, "expected");
+    assertRefused(a.toNode(99, () -> new ExpectedPeer(5, "", "db2.example")), b, "expected");
+    assertRefused(client.toNode(CLUSTER, () -> new ExpectedPeer(5, "b", "")), b, "is not a node");
+  }
+
+  @Test
   void aNodeCannotListenInPlaceOfAnother() {
     assertRefused(
         one.toNode(CLUSTER, 3), two.acceptingNodes(CLUSTER), "expected spiffe://7/node/3");

@@ -50,7 +50,8 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
       return forEtcdClients(rng);
     }
     List<Kind> kinds = kinds(rng, profile.families());
-    long factor = profile == Profile.ENDURANCE ? ENDURANCE_FACTOR : 1;
+    long factor =
+        profile == Profile.ENDURANCE ? ENDURANCE_FACTOR : profile == Profile.LOST_DISKS ? 3 : 1;
     // A new leader does not hand over for a minute.
     long chaos =
         profile == Profile.GRAY
@@ -87,7 +88,7 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     boolean stormy = profile.families().contains(Family.NETWORK) && rng.chance(0.5);
     Drill drill =
         switch (profile) {
-          case CALM, SPARES, STARVED, ZONES, ARCHIVE, INSTALLER -> Drill.NONE;
+          case CALM, SPARES, STARVED, ZONES, ARCHIVE, INSTALLER, LOST_DISKS -> Drill.NONE;
           case GRAY -> Drill.PAUSED_OBSERVER;
           default -> drill(seed, rng);
         };

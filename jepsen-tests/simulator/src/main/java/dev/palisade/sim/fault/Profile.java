@@ -56,6 +56,10 @@ public enum Profile {
   FOUNDING(EnumSet.noneOf(Family.class)),
   /** Links and processes, while members come and go by name and URL, as with etcd's tools. */
   INSTALLER(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /**
+   * Links and processes, while disks vanish and return, and the cluster replaces its lost members.
+   */
+  LOST_DISKS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links, processes and disks; then bad conditions last, and a majority must serve. */
   LASTING(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
@@ -101,7 +105,7 @@ public enum Profile {
   /** The settings without which the profile cannot show what it is for. */
   public Pins needs() {
     return switch (this) {
-      case GRAY, SPARES, INSTALLER -> Pins.defaults(Setting.DETECTORS);
+      case GRAY, SPARES, INSTALLER, LOST_DISKS -> Pins.defaults(Setting.DETECTORS);
       case STARVED, ZONES -> Pins.defaults(Setting.DETECTORS, Setting.MAX_ELECTION_TIMEOUT_MILLIS);
       default -> Pins.NONE;
     };

@@ -4,16 +4,19 @@ import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Scheduler;
 import dev.palisade.sim.world.Trace;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,10 @@ public final class FoundingTrial {
   final Rng rng;
   final FoundingOracle oracle;
   final boolean needsAll;
+
+  /** Null unless the cluster replaces lost members. */
+  @Nullable Supplier<ArchiveCheck> backup;
+
   private final Charter charter;
   private final List<Host> hosts = new ArrayList<>();
   private final long meanDelay;
@@ -65,6 +72,35 @@ public final class FoundingTrial {
     oracle.clusterEnded();
     found();
     hosts.forEach(Host::wipe);
+  }
+
+  /** The beginning of a cluster that replaces lost members: empty, or from the newest archive. */
+  public void runWithBackup() {
+    charter.members().addresses().values().forEach(address -> hosts.add(new Host(this, address)));
+    ArchiveCheck.Target archives = () -> List.of("older", "data");
+    ArchiveCheck.Target silent =
+        () -> {
+          throw new IOException("timed out");
+        };
+    switch (rng.below(4)) {
+      case 0 -> startEmpty(hosts, archives, "");
+      case 1 -> startEmpty(hosts, archives, "older");
+      case 2 -> startEmpty(hosts, silent, "");
+      default -> startEmpty(hosts.subList(1, hosts.size()), List::of, "");
+    }
+    pass(15 * SECOND);
+    if (hosts.stream().anyMatch(Host::hasNode)) {
+      throw new Violation(Oracle.FOUNDING, "founders did not wait for a peer, or for the operator");
+    }
+    beginFaults();
+    startEmpty(hosts, charter.hasData() ? archives : List::of, charter.fingerprint());
+    await("all founders run", () -> hosts.stream().allMatch(Host::hasNode));
+    hosts.forEach(Host::wipe);
+  }
+
+  private void startEmpty(List<Host> some, ArchiveCheck.Target target, String chosen) {
+    backup = () -> new ArchiveCheck(target, chosen);
+    some.forEach(host -> host.found(new Charter(charter.members(), "", ""), firstIdOf(host)));
   }
 
   /** The last founder may be absent at first, or have other flags. */

@@ -3,13 +3,17 @@ package dev.palisade.sim.founding;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Applicant;
+import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Decision;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +106,12 @@ final class Host {
                 Newcomer.founding(
                     vote == null ? flags : vote, trial.needsAll, trial.rng.next(), this::save);
           }
+          if (newcomer != null && trial.backup instanceof Supplier<ArchiveCheck> check) {
+            newcomer =
+                newcomer.replacesLostMembers(
+                    new Applicant(trial.rng.next(), address),
+                    flags != null && flags.charter().hasData() ? ArchiveCheck.none() : check.get());
+          }
           turn();
         });
   }
@@ -144,6 +154,10 @@ final class Host {
     Decision decision = deciding.decide(trial.scheduler.nowNanos());
     switch (isUp ? decision : new Decision.Wait()) {
       case Decision.Wait() -> {}
+      case Decision.Restore(var archive) -> {
+        PeerState.Founding empty = Objects.requireNonNull(flags);
+        found(new Charter(empty.charter().members(), "", archive), empty.node());
+      }
       case Decision.Refuse(var why) -> {
         note("is refused: " + why);
         wasRefused = true;

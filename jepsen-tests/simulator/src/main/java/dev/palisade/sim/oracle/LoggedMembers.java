@@ -17,12 +17,20 @@ public final class LoggedMembers {
   private final TreeSet<NodeId> learners = new TreeSet<>();
   private final TreeSet<NodeId> gone = new TreeSet<>();
   private final TreeSet<NodeId> mayVote = new TreeSet<>();
+  private final TreeSet<NodeId> successors = new TreeSet<>();
   private final TreeSet<String> names = new TreeSet<>();
   private final TreeSet<String> moves = new TreeSet<>();
 
   /** The node runs under this name. */
   public void started(NodeId node, String name) {
     names.add(node + " " + name);
+  }
+
+  /** A leader wants the node in the place of the member with this name. */
+  public void succeeds(NodeId node, String name) {
+    started(node, name);
+    askedToVote(node);
+    successors.add(node);
   }
 
   /** An operator has asked to promote the node, or to add it as a voter. */
@@ -46,7 +54,14 @@ public final class LoggedMembers {
       }
       MemberProfile before = Objects.requireNonNullElse(last.put(node, profile), profile);
       require(!gone.contains(node), node, "is a member again");
-      require(profile.peerUrls().stream().allMatch(urls::add), node, "shares a peer URL");
+      // A successor shares its URLs with one member, and never votes beside it.
+      boolean isApart =
+          !now.voters().contains(node)
+              && (successors.contains(node) || (now.isRetired(node) && !successors.isEmpty()));
+      require(
+          profile.peerUrls().stream().allMatch(url -> urls.add(url + " " + isApart)),
+          node,
+          "shares a peer URL");
       require(
           profile.name().isEmpty()
               ? before.name().isEmpty()

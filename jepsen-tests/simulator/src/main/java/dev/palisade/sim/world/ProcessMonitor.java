@@ -46,6 +46,7 @@ final class ProcessMonitor {
   private final FencePolicy fences;
   private final TreeSet<NodeId> fenced = new TreeSet<>();
   private final Silences silences;
+  private final @Nullable ProcessSuccession succession;
   private final TreeMap<NodeId, MemberAddress> announced = new TreeMap<>();
   private long canaryNanos;
 
@@ -64,6 +65,7 @@ final class ProcessMonitor {
     fences = new FencePolicy(node.id(), FENCE_PATIENCE_NANOS);
     silences = new Silences(node.id(), evictAfterNanos, startNanos);
     canaryNanos = startNanos;
+    succession = node.replacesLostMembers() ? new ProcessSuccession(node, process) : null;
   }
 
   void start() {
@@ -76,6 +78,10 @@ final class ProcessMonitor {
     }
     announced.compute(from, (_, _) -> node.world().node(from).ownAddress());
     monitor.received(from, beat);
+  }
+
+  @Nullable ProcessSuccession succession() {
+    return succession;
   }
 
   Health health() {
@@ -103,6 +109,9 @@ final class ProcessMonitor {
     replaceDeadVoter();
     stopEvictedNodes();
     keepNamedMembers();
+    if (succession != null) {
+      succession.look(monitor.health());
+    }
     start();
   }
 

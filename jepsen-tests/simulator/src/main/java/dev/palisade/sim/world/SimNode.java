@@ -4,9 +4,13 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.bootstrap.Applicant;
+import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.PeerState;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,8 @@ public final class SimNode {
   private boolean unnoticed;
 
   private @Nullable MemberAddress ownAddress;
+  private @Nullable Membership initial;
+  private boolean isAway;
 
   SimNode(World world, NodeId id) {
     this.world = world;
@@ -180,13 +186,43 @@ public final class SimNode {
 
   /** Starts the process for the first time. */
   public void join() {
+    isAway = false;
     joined = true;
     start();
   }
 
+  /** Starts it as a node that replaces lost members, with the configuration from its bootstrap. */
+  public void joinWith(Membership first) {
+    initial = first;
+    join();
+  }
+
+  /** The configuration in force until its log has one. */
+  Membership initial() {
+    return initial == null ? world.membership() : initial;
+  }
+
+  boolean replacesLostMembers() {
+    return initial != null;
+  }
+
+  /** Its disk leaves the machine unchanged, until the next {@link #join}. */
+  public void takeAway() {
+    isAway = true;
+    losePower();
+  }
+
+  /** What its process answers to a node without ids. */
+  public PeerState describe(Charter charter, @Nullable Applicant applicant) {
+    return process() instanceof SimProcess running
+            && running.succession() instanceof ProcessSuccession succession
+        ? succession.describe(charter, applicant)
+        : new PeerState.Silent("down", false);
+  }
+
   /** Starts the process again unless it runs or must never run again. */
   public void start() {
-    if (joined && processState() == ProcessState.DOWN) {
+    if (joined && !isAway && processState() == ProcessState.DOWN) {
       unnoticed = false;
       supervisor.start();
     }

@@ -96,7 +96,7 @@ final class SimProcess implements ReplicaListener {
     return new ReplicaParts<>(
         new CoreConfig(
             node.id(), world.server().timeouts(), settings.limits(), Replica.NO_OP_STORED_BYTES),
-        world.membership(),
+        node.initial(),
         wal,
         state,
         node.hardware().snapshots(),
@@ -137,6 +137,10 @@ final class SimProcess implements ReplicaListener {
   /** What the failure detectors know; null if there are none. */
   @Nullable Health health() {
     return monitor == null ? null : monitor.health();
+  }
+
+  @Nullable ProcessSuccession succession() {
+    return monitor == null ? null : monitor.succession();
   }
 
   void hears(NodeId from, int level) {

@@ -8,6 +8,7 @@ import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig;
+import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -257,6 +258,15 @@ public final class World {
 
   /** Requests a change of the membership from a leader, and tells the oracles. */
   public void change(SimNode leader, Replica<?> replica, Event.MembershipRequested request) {
+    change(leader, replica, request, _ -> {});
+  }
+
+  /** The same for a caller that waits for the outcome. */
+  void change(
+      SimNode leader,
+      Replica<?> replica,
+      Event.MembershipRequested request,
+      Consumer<Effect.Outcome> ended) {
     Membership target = request.target();
     boolean isForced = request.caution() == Event.Caution.FORCE;
     configurations.asked(target);
@@ -276,6 +286,7 @@ public final class World {
                   case REFUSED -> configurations.refused(target);
                   case UNKNOWN -> {}
                 }
+                ended.accept(outcome);
               });
         });
   }

@@ -69,14 +69,15 @@ public final class CertsCommand extends ParentCommand {
         () ->
             """
             created a CA for cluster %d in %s
-            start its nodes with --cluster-id %d; keep ca/ca.key away from them
+            keep ca/ca.key away from the nodes; if they have ids, start them with --cluster-id %d
             """
                 .formatted(id, folder, id));
   }
 
   @Command(name = "node", description = "Issue a certificate for a node.")
   void node(
-      @Parameters(index = "0", paramLabel = "NODE", description = "Id of the node.") int node,
+      @Parameters(index = "0", paramLabel = "NODE", description = "Name or id of the node.")
+          String name,
       @Parameters(
               index = "1..*",
               arity = "1..*",
@@ -85,10 +86,15 @@ public final class CertsCommand extends ParentCommand {
                   "Host names and IP addresses that clients use to reach the node, without ports.")
           List<String> hosts)
       throws IOException {
+    if (!name.matches("[-+]?[0-9]{1,18}")) {
+      issued("node " + name, certificates().issueMember(name, hosts));
+      return;
+    }
+    long node = Long.parseLong(name);
     if (node < 1 || node > 999_999_999) {
       throw new CommandFailed(ExitCode.USAGE, "node " + node + " is not an id from 1 to 999999999");
     }
-    issued("node " + node, certificates().issueNode(node, hosts));
+    issued("node " + node, certificates().issueNode((int) node, hosts));
   }
 
   @Command(name = "client", description = "Issue a certificate for a client.")

@@ -62,11 +62,37 @@ public final class MemberCommand extends ParentCommand {
   void add(
       @Parameters(
               paramLabel = "ID=PEER,CLIENT",
+              arity = "1..*",
               description =
-                  "An id that was never used, and HOST:PORT for peers and for clients. For a node of 'palisade etcd', only its peer URL; start it afterwards.")
-          String node)
+                  "An id that was never used, and HOST:PORT for peers and for clients. For a node with a name, only its peer URL; start it afterwards.")
+          List<String> nodes,
+      @Option(
+              names = "--voter",
+              description = "With peer URLs: the leader promotes each node when it has caught up.")
+          boolean asVoters)
       throws InterruptedException {
-    change(adding(node));
+    if (asVoters && !nodes.stream().allMatch(MemberCommand::isUrl)) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "--voter needs peer URLs, such as https://d:7001; promote a node with an id by 'member promote'");
+    }
+    List<MembershipChange> changes =
+        nodes.stream()
+            .map(each -> asVoters ? MembershipChange.addVoterByUrl(each) : adding(each))
+            .toList();
+    try (Members members = new Members(options)) {
+      List<NodeStatus.Member> all = members.change(changes.getFirst());
+      Steps steps = new Steps();
+      for (int i = 1; i < changes.size(); i++) {
+        steps.took(nodes.get(i - 1) + " was added");
+        try {
+          all = members.change(changes.get(i));
+        } catch (PalisadeException | CommandFailed failure) {
+          throw steps.failed(failure, "see 'palisade member list', and add the others");
+        }
+      }
+      show(all);
+    }
   }
 
   @Command(name = "promote", description = "Make a learner a voter, as soon as it has caught up.")
@@ -87,10 +113,38 @@ public final class MemberCommand extends ParentCommand {
       name = "remove",
       description = "Remove a member permanently. The node then stops by itself.")
   void remove(
-      @Parameters(paramLabel = "NODE", description = "Id of the member.") int node,
+      @Parameters(paramLabel = "NODE", arity = "1..*", description = "Id or name of each member.")
+          List<String> nodes,
       @Mixin Force force)
       throws InterruptedException {
-    change(force.apply(MembershipChange.none().remove(positive(node))));
+    MembershipChange change = MembershipChange.none();
+    for (String node : nodes) {
+      for (int id : idsOf(node)) {
+        change = change.remove(id);
+      }
+    }
+    change(force.apply(change));
+  }
+
+  /** While a member is replaced, two ids have its name. */
+  private List<Integer> idsOf(String node) throws InterruptedException {
+    if (node.matches("[-+]?[0-9]+")) {
+      return List.of(positive(Integer.parseInt(node)));
+    }
+    try (Members members = new Members(options)) {
+      NodeStatus leader = members.leader();
+      List<NodeStatus.Member> named =
+          leader.members().stream()
+              .filter(each -> leader.nameOf(each.node()).filter(node::equals).isPresent())
+              .toList();
+      if (named.stream().map(NodeStatus.Member::peerEndpoint).distinct().count() != 1) {
+        throw new CommandFailed(
+            ExitCode.USAGE,
+            "%d members have the name '%s'; give an id of 'palisade member list'"
+                .formatted(named.size(), node));
+      }
+      return named.stream().map(NodeStatus.Member::node).toList();
+    }
   }
 
   @Command(

@@ -113,6 +113,7 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
     List<Stream<Finding>> found = new ArrayList<>();
     found.add(finding("The backup needs attention", warnings.ofBackup().stream()));
     found.add(finding("A background job fails", warnings.ofJobs().stream()));
+    found.add(finding("A member may have lost its data", warnings.ofMembers().stream()));
     found.add(finding("A limit is nearly reached", warnings.ofLimits().stream()));
     found.add(finding("The processors are too busy", warnings.ofProcessors().stream()));
     if (cluster.spareVoters() > 0) { // Otherwise the headline says that no more may fail.

@@ -56,6 +56,18 @@ public record Warnings(ClusterStatus cluster) {
     return problems;
   }
 
+  /** What nodes say about lost members, although they are ready. */
+  List<String> ofMembers() {
+    return cluster.nodes().stream()
+        .flatMap(node -> node.getChecksList().stream())
+        .filter(
+            check ->
+                check.getPassed() && List.of("members", "former-cluster").contains(check.getName()))
+        .map(HealthCheck::getDetail)
+        .distinct()
+        .toList();
+  }
+
   /** The warnings of limits that are nearly reached. */
   public List<String> ofLimits() {
     return LimitWarnings.of(cluster.nodes());

@@ -72,6 +72,7 @@ public final class Health {
                 diskKeepsUp(node),
                 hasRoom(node)));
     node.certificate().ifPresent(checks::add);
+    checks.addAll(node.members());
     node.jobs().stream()
         .filter(job -> !job.recentFailure().isEmpty())
         .map(Health::warning)

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param clientLoops the threads that serve clients
  * @param traffic of clients
  * @param certificate whether others accept the node's certificate; empty without TLS
+ * @param members what is unusual about the members
  */
 public record NodeReadings(
     Status status,
@@ -31,4 +32,5 @@ public record NodeReadings(
     List<LoopFigures> clientLoops,
     List<JobFigures> jobs,
     ClientTraffic traffic,
-    Optional<HealthCheck> certificate) {}
+    Optional<HealthCheck> certificate,
+    List<HealthCheck> members) {}

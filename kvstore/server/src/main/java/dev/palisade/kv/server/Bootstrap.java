@@ -17,7 +17,9 @@ import dev.palisade.kv.server.takeover.Takeover;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.bootstrap.Identity;
+import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +28,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the ids and the members of a node that is started like a member of etcd. A folder with a
- * node has them. An empty node founds a cluster with its peers, or joins theirs.
+ * Finds the ids and the members of a node whose settings have only names and addresses. A folder
+ * with a node has them. An empty node founds a cluster with its peers, or joins theirs.
  */
 public final class Bootstrap {
   private Bootstrap() {}
@@ -70,23 +72,90 @@ public final class Bootstrap {
       if (!folder.hasNode() && etcd.hasData()) {
         takeOver(etcd, folder, initial, config, onSilence);
       } else if (!folder.hasNode()) {
-        try (var _ = MetricsPort.open(config);
-            Founder founder = new Founder(folder, initial, config, false)) {
-          founder.port().onSilence(onSilence);
-          founder.beginEmpty();
-        }
+        beginEmpty(folder, initial, config, onSilence);
       }
       etcd.reserveForNode();
-      Identity identity = folder.identity();
-      MemberAddress known =
-          folder.members().orElse(identity.initial()).addresses().get(identity.self());
-      MemberAddress own =
-          initial.ownAt(known == null ? initial.advertisedPeerUrls() : peerUrlsOf(known, config));
-      return settings.apply(ids(identity.clusterId(), identity.self(), own)).with(identity);
+      return settingsIn(folder, initial, config, settings);
     } catch (BootstrapException | TakeoverException e) {
       throw new NodeFailedException(
           "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
     }
+  }
+
+  /**
+   * The same for {@code palisade server}, which takes no data of etcd.
+   *
+   * @param config with names, and placeholders for the ids
+   */
+  public static ServerConfig byNames(
+      ServerConfig config, Function<Map<String, String>, ServerConfig> settings)
+      throws IOException, InterruptedException {
+    Exposure.check(config);
+    InitialCluster initial = InitialCluster.of(config.cluster());
+    EtcdFolder etcd = new EtcdFolder(config.data(), null);
+    try {
+      etcd.requireUsableByNode();
+      try (NodeFolder folder = new NodeFolder(config.data())) {
+        folder.tidy();
+        LostParts.requireNone(etcd, initial);
+        if (!folder.hasNode()) {
+          beginEmpty(folder, initial, config, () -> {});
+        }
+        return settingsIn(folder, initial, config, settings);
+      }
+    } catch (BootstrapException | TakeoverException e) {
+      throw new NodeFailedException(
+          "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
+    }
+  }
+
+  private static void beginEmpty(
+      NodeFolder folder, InitialCluster initial, ServerConfig config, Runnable onSilence)
+      throws IOException, InterruptedException {
+    boolean replacesLost = config.cluster().replacesLost();
+    if (replacesLost || config.cluster().lacksIds()) {
+      requireFitForAnyId(config, initial.name());
+    }
+    try (var _ = MetricsPort.openWithAdminAddress(config);
+        Founder founder = new Founder(folder, initial, config, false)) {
+      founder.port().onSilence(onSilence);
+      if (replacesLost) {
+        founder.beginOrSucceed(config.backup());
+      } else {
+        founder.beginEmpty();
+      }
+    }
+  }
+
+  /** Otherwise the node would get an id, and then be unable to use it. */
+  private static void requireFitForAnyId(ServerConfig config, String name) throws IOException {
+    if (config.storage().whenLogIsEmpty() == WhenEmpty.REFUSE) {
+      throw new BootstrapException(
+          "it has no log, but expect-log is true; correct data, mount the volume, or leave expect-log out");
+    }
+    try (Tls tls = NodeTls.forBootstrap(config.security())) {
+      if (tls != null
+          && tls.namesPeersByUri()
+          && tls.member().filter(each -> each.name().equals(name)).isEmpty()) {
+        throw new BootstrapException(
+            "it is empty, and the certificate for peers lacks the name '%1$s', which peer-identity=uri demands; issue one with 'palisade certs node %1$s HOST'"
+                .formatted(name));
+      }
+    }
+  }
+
+  private static ServerConfig settingsIn(
+      NodeFolder folder,
+      InitialCluster initial,
+      ServerConfig config,
+      Function<Map<String, String>, ServerConfig> settings)
+      throws IOException {
+    Identity identity = folder.identity();
+    MemberAddress known =
+        folder.members().orElse(identity.initial()).addresses().get(identity.self());
+    MemberAddress own =
+        initial.ownAt(known == null ? initial.advertisedPeerUrls() : peerUrlsOf(known, config));
+    return settings.apply(ids(identity.clusterId(), identity.self(), own)).with(identity);
   }
 
   private static void takeOver(

@@ -7,6 +7,7 @@ import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.http.Page;
 import dev.palisade.kv.http.Request;
 import dev.palisade.kv.http.Routes;
+import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.SecurityConfig;
@@ -16,6 +17,7 @@ import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.tls.Tls;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLSession;
@@ -35,8 +37,12 @@ public final class MetricsPort implements AutoCloseable {
   private final @Nullable Scrapes scrapes;
 
   MetricsPort(ServerConfig config, @Nullable Scrapes scrapes, Jobs jobs) throws IOException {
+    this(config, config.listen().metrics(), scrapes, jobs);
+  }
+
+  private MetricsPort(ServerConfig config, List<PortUrl> urls, @Nullable Scrapes scrapes, Jobs jobs)
+      throws IOException {
     this.scrapes = scrapes;
-    List<PortUrl> urls = config.listen().metrics();
     needsCertificate = config.security().clients() == SecurityConfig.Clients.CERTIFICATE;
     tls = urls.stream().anyMatch(PortUrl::hasTls) ? NodeTls.forClients(config) : null;
     try {
@@ -60,6 +66,15 @@ public final class MetricsPort implements AutoCloseable {
   /** For the time before a node starts: it answers that the node is alive, and not ready. */
   public static MetricsPort open(ServerConfig config) throws IOException {
     return new MetricsPort(config, null, Jobs.withoutNode());
+  }
+
+  /** The same, also for probes of the admin port: an empty node may wait for long. */
+  static MetricsPort openWithAdminAddress(ServerConfig config) throws IOException {
+    List<PortUrl> urls = new ArrayList<>(config.listen().metrics());
+    if (config.listen().admin() instanceof InetSocketAddress admin && admin.getPort() != 0) {
+      urls.add(PortUrl.parse(MemberEndpoints.show(admin), config.security().hasClientTls()));
+    }
+    return new MetricsPort(config, urls, null, Jobs.withoutNode());
   }
 
   void show(Probes probes) {

@@ -187,7 +187,7 @@ public final class PalisadeServer implements AutoCloseable {
     node.answerNewcomers(config.cluster().charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
-    members = new MemberUpkeep(config, node);
+    members = new MemberUpkeep(config, node, audit);
     long forwardedBytes = config.memory().get(Budget.FORWARDED_BYTES);
     PeerCalls peers = new PeerCalls(node.calls(), clientThread.loop(), clients, forwardedBytes);
     edge = openEdge(new CallEvents(diagnostics.events(), tracing), peers, audit);
@@ -589,7 +589,14 @@ public final class PalisadeServer implements AutoCloseable {
 
   private void startJobs(Diagnostics diagnostics) {
     new EdgeTimer().start(jobs, edge, connections, leadership, port, clients);
-    repeatAndHeed(jobs, MemberUpkeep.JOB, members::look);
+    figures.membersChecked(members.checks());
+    repeatAndHeed(
+        jobs,
+        MemberUpkeep.JOB,
+        () -> {
+          members.look();
+          figures.membersChecked(members.checks());
+        });
     repeatAndHeed(
         jobs,
         HEALTH,

@@ -95,7 +95,8 @@ public final class SampleNode implements ObservedNode {
         List.of(new LoopFigures("clients", true, 0, 0)),
         List.of(new JobFigures("audit", 1_000, 2, ""), new JobFigures("chores", 1_000, 1, "")),
         new ClientTraffic(new Share(3, 1_000), new Share(5, 8_192), 123_456, 654_321),
-        certificate);
+        certificate,
+        List.of());
   }
 
   /** The disk of n9 is slow. */

@@ -113,7 +113,8 @@ class SeriesWatchTest {
         sample.clientLoops(),
         sample.jobs(),
         sample.traffic(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   @Test

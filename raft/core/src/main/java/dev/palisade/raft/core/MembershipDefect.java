@@ -3,9 +3,11 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,15 @@ final class MembershipDefect {
         return eviction.node() + " cannot be evicted unless it is removed";
       }
     }
-    Map<NodeId, MemberAddress> all = target.after(current).addresses();
+    Membership next = target.after(current);
+    for (NodeId voter : next.voters()) {
+      Optional<NodeId> twin = NamedMembers.twinOf(next, voter).filter(next::isVoter);
+      if (twin.isPresent() && current.learners().contains(voter)) {
+        return "%s has the address of %s, so it can only vote in its place"
+            .formatted(voter, twin.get());
+      }
+    }
+    Map<NodeId, MemberAddress> all = next.addresses();
     for (NodeId member : target.members()) {
       MemberAddress address = all.get(member);
       if (address == null || address.equals(current.addresses().get(member))) {
@@ -53,7 +63,7 @@ final class MembershipDefect {
         return "members have names and URLs from feature level %d on, and the cluster is at %d; upgrade and start every member"
             .formatted(FeatureLevel.IN_PLACE, current.featureLevel());
       }
-      String defect = ofAddress(member, address, all);
+      String defect = ofAddress(member, address, next);
       if (defect != null) {
         return defect;
       }
@@ -77,9 +87,18 @@ final class MembershipDefect {
             .formatted(current.retired().size());
   }
 
+  private static boolean succeeds(Membership next, NodeId learner, NodeId voter) {
+    return next.featureLevel() >= FeatureLevel.SUCCESSORS
+        && !next.isVoter(learner)
+        && next.isVoter(voter)
+        && next.profileOf(learner) instanceof MemberProfile own
+        && !own.name().isEmpty()
+        && next.profileOf(voter) instanceof MemberProfile other
+        && (other.name().isEmpty() || other.name().equals(own.name()));
+  }
+
   /** Every replica connects to the addresses in the log, so invalid ones must not get into it. */
-  private static @Nullable String ofAddress(
-      NodeId member, MemberAddress address, Map<NodeId, MemberAddress> all) {
+  private static @Nullable String ofAddress(NodeId member, MemberAddress address, Membership next) {
     String defect = address.defect();
     if (defect != null) {
       return member + " cannot be reached: " + defect;
@@ -88,8 +107,10 @@ final class MembershipDefect {
       return "%s has the same address for peers and for clients, %s; give it two ports"
           .formatted(member, address.peer());
     }
-    for (Map.Entry<NodeId, MemberAddress> other : all.entrySet()) {
-      if (!other.getKey().equals(member) && address.overlaps(other.getValue())) {
+    for (Map.Entry<NodeId, MemberAddress> other : next.addresses().entrySet()) {
+      if (!other.getKey().equals(member)
+          && address.overlaps(other.getValue())
+          && !succeeds(next, member, other.getKey())) {
         return "%s has the addresses %s and %s, but %s has %s and %s; give each node its own addresses"
             .formatted(
                 member,

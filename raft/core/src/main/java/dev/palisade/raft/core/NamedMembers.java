@@ -37,17 +37,37 @@ public final class NamedMembers {
    * @throws IllegalArgumentException if the URLs are invalid
    */
   public static Membership add(Membership now, List<String> peerUrls, boolean asVoter) {
+    NodeId id = unusedId(now);
+    List<NodeId> learners = new ArrayList<>(now.learners());
+    learners.add(id);
+    MemberAddress address = MemberAddress.of(new MemberProfile("", peerUrls, List.of(), asVoter));
+    return new Membership(now.voters(), List.of(), learners)
+        .withAddresses(Collections.singletonMap(id, address));
+  }
+
+  /** The lowest id that no member has had. */
+  public static NodeId unusedId(Membership now) {
     TreeSet<NodeId> used = new TreeSet<>(now.members());
     used.addAll(now.retired());
     NodeId id = new NodeId(1);
     while (used.contains(id)) {
       id = new NodeId(id.value() + 1);
     }
-    List<NodeId> learners = new ArrayList<>(now.learners());
-    learners.add(id);
-    MemberAddress address = MemberAddress.of(new MemberProfile("", peerUrls, List.of(), asVoter));
-    return new Membership(now.voters(), List.of(), learners)
-        .withAddresses(Collections.singletonMap(id, address));
+    return id;
+  }
+
+  /** The other member at this one's address: its successor, or the voter that it replaces. */
+  public static Optional<NodeId> twinOf(Membership now, NodeId node) {
+    MemberAddress own = now.addresses().get(node);
+    return now.addresses().entrySet().stream()
+        .filter(
+            each ->
+                own != null
+                    && own.profile() != null
+                    && !each.getKey().equals(node)
+                    && each.getValue().overlaps(own))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   /**
@@ -135,6 +155,7 @@ public final class NamedMembers {
     NodeId learner =
         status.peers().stream()
             .filter(peer -> heard.contains(peer.node()))
+            .filter(peer -> twinOf(now, peer.node()).isEmpty())
             .filter(peer -> awaitsPromotion(now, peer.node()))
             .max(Comparator.comparingLong(Status.Peer::matchIndex))
             .map(Status.Peer::node)

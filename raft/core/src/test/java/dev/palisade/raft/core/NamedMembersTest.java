@@ -47,6 +47,21 @@ class NamedMembersTest {
     assertThat(after(added, TWO, new MemberAddress("b:1", "nonsense"))).isEqualTo(added);
   }
 
+  @Test
+  void aSuccessorSharesAnAddressFromItsLevelOnAndNeverVotesBesideItsPredecessor() {
+    Membership early = after(NEW, ONE, named("http://a:1"));
+    Membership now = early.atFeatureLevel(FeatureLevel.SUCCESSORS);
+    Membership both =
+        new Membership(List.of(ONE), List.of(), List.of(TWO))
+            .withAddresses(Map.of(TWO, named("http://a:1")));
+
+    assertThat(MembershipDefect.of(early, both)).contains("its own addresses");
+    assertThat(MembershipDefect.of(now, both)).isNull();
+    assertThat(MembershipDefect.of(both.after(now), Membership.ofVoters(List.of(ONE, TWO))))
+        .contains("only vote in its place");
+    assertThat(MembershipDefect.of(both.after(now), Membership.ofVoters(List.of(TWO)))).isNull();
+  }
+
   private static Membership after(Membership now, NodeId node, MemberAddress announced) {
     var change = NamedMembers.next(LEADS, now, new TreeMap<>(Map.of(node, announced)));
     return change == null ? now : change.target().after(now);

@@ -31,13 +31,17 @@ final class PeerAddresses {
     this.told = new TreeMap<>(told);
   }
 
-  /** The addresses of all members except this node. */
+  /**
+   * The addresses of all members except this node, and a predecessor or successor at its address.
+   */
   Map<NodeId, InetSocketAddress> of(Membership membership) {
     Map<NodeId, InetSocketAddress> addresses = new TreeMap<>();
     for (NodeId member : membership.members()) {
       MemberAddress named = membership.addresses().get(member);
       InetSocketAddress address = named == null ? told.get(member) : parse(member, named.peer());
-      if (!member.equals(self) && address != null) {
+      boolean isTwin =
+          membership.profileOf(member) != null && address != null && address.equals(told.get(self));
+      if (!member.equals(self) && address != null && !isTwin) {
         addresses.put(member, address);
       }
     }

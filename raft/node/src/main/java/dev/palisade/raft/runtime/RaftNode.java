@@ -25,6 +25,7 @@ import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.ReplicaParts;
+import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import dev.palisade.raft.replica.health.HealthMonitor;
@@ -62,6 +63,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -150,6 +153,8 @@ public final class RaftNode<R> implements AutoCloseable {
   private final BootstrapService newcomers = new BootstrapService(true);
   private final PeerPorts server;
 
+  private volatile Supplier<SortedMap<Long, NodeId>> grants = TreeMap::new;
+  private volatile BiConsumer<String, Boolean> otherClusters = (_, _) -> {};
   private boolean closed;
 
   private RaftNode(NodeConfig config, Storage storage, Parts<R> parts) throws IOException {
@@ -229,6 +234,7 @@ public final class RaftNode<R> implements AutoCloseable {
   }
 
   private void reach(Membership membership) {
+    transport.members(membership);
     transport.reach(addresses.of(membership), PeerAddresses.schemesOf(membership));
   }
 
@@ -278,8 +284,24 @@ public final class RaftNode<R> implements AutoCloseable {
               config.clusterId(),
               charter,
               members,
-              List.copyOf(roster.roster().folders().keySet()));
+              List.copyOf(roster.roster().folders().keySet()),
+              grants.get());
         });
+  }
+
+  /**
+   * Passes on the empty nodes that ask for the place of a member, and tells them the ids that they
+   * have got. A network thread calls both.
+   */
+  public void answerApplicants(
+      Consumer<Applicant> listener, Supplier<SortedMap<Long, NodeId>> given) {
+    grants = given;
+    newcomers.onApplicant(config.security(), listener);
+  }
+
+  /** See {@link PeerListener#calledByOtherCluster}. */
+  public void onOtherCluster(BiConsumer<String, Boolean> listener) {
+    otherClusters = listener;
   }
 
   /** What this node tells its peers about itself, and what they have told it. */
@@ -454,6 +476,11 @@ public final class RaftNode<R> implements AutoCloseable {
     @Override
     public void supports(NodeId peer, int level) {
       replica.supports(peer, level);
+    }
+
+    @Override
+    public void calledByOtherCluster(String address, boolean isCertified) {
+      otherClusters.accept(address, isCertified);
     }
 
     @Override

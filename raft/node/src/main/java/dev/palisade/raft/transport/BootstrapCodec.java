@@ -15,6 +15,7 @@ import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import java.io.IOException;
+import java.util.TreeMap;
 
 /**
  * Converts what a bootstrap sends and stores. Decoding throws {@link IllegalArgumentException} for
@@ -61,13 +62,14 @@ public final class BootstrapCodec {
       case PeerState.Preparing(var hasData) ->
           description.getPreparingBuilder().setHasData(hasData);
       case PeerState.Founding vote -> description.setFounding(encodeVote(vote));
-      case PeerState.Running(var clusterId, var charter, var members, var haveRun) -> {
+      case PeerState.Running(var clusterId, var charter, var members, var haveRun, var grants) -> {
         RunningNode.Builder running =
             description
                 .getRunningBuilder()
                 .setClusterId(clusterId)
                 .setMembers(encodeMembers(members));
         haveRun.forEach(node -> running.addHaveRun(node.value()));
+        grants.forEach((ticket, node) -> running.putGrants(ticket, node.value()));
         if (charter != null) {
           running.setCharter(encodeCharter(charter));
         }
@@ -91,11 +93,17 @@ public final class BootstrapCodec {
     if (node.getHaveRunCount() > Roster.MOST_NODES) {
       throw new IllegalArgumentException("a roster of " + node.getHaveRunCount() + " nodes");
     }
+    if (node.getGrantsCount() > Membership.MOST_MEMBERS) {
+      throw new IllegalArgumentException("ids for " + node.getGrantsCount() + " applicants");
+    }
+    TreeMap<Long, NodeId> grants = new TreeMap<>();
+    node.getGrantsMap().forEach((ticket, id) -> grants.put(ticket, new NodeId(id)));
     return new PeerState.Running(
         clusterId(node.getClusterId()),
         node.hasCharter() ? charter(node.getCharter()) : null,
         members(node.getMembers()),
-        node.getHaveRunList().stream().map(NodeId::new).toList());
+        node.getHaveRunList().stream().map(NodeId::new).toList(),
+        grants);
   }
 
   private static FoundingNode encodeVote(PeerState.Founding vote) {

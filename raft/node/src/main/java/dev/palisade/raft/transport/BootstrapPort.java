@@ -11,6 +11,8 @@ import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -65,6 +67,7 @@ public final class BootstrapPort implements AutoCloseable {
   private volatile @Nullable BiFunction<String, byte[], byte[]> exchange;
   private volatile Consumer<String> callers = _ -> {};
   private volatile boolean wasDialled;
+  private volatile @Nullable Applicant applicant;
   private volatile Runnable silences = () -> {};
 
   /**
@@ -126,6 +129,11 @@ public final class BootstrapPort implements AutoCloseable {
     service.describeAs(() -> state);
   }
 
+  /** Sets what goes with each question; null for nothing. */
+  public void applyAs(@Nullable Applicant now) {
+    applicant = now;
+  }
+
   /** The listener gets the address of each node that calls this one; it must not block. */
   public void onCall(Consumer<String> listener) {
     callers = listener;
@@ -180,7 +188,13 @@ public final class BootstrapPort implements AutoCloseable {
   }
 
   private BootstrapRequest.Builder request() {
-    return BootstrapRequest.newBuilder().setAddress(own);
+    BootstrapRequest.Builder request = BootstrapRequest.newBuilder().setAddress(own);
+    if (applicant instanceof Applicant(var ticket, var address)) {
+      request
+          .setTicket(ticket)
+          .setApplicant(ByteString.copyFrom(MembershipCodec.encodeAddress(address)));
+    }
+    return request;
   }
 
   private <T> T send(

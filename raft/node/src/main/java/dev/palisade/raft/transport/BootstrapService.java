@@ -4,15 +4,20 @@ import dev.palisade.proto.raft.BootstrapGrpc;
 import dev.palisade.proto.raft.BootstrapRequest;
 import dev.palisade.proto.raft.ExchangeReply;
 import dev.palisade.proto.raft.NodeDescription;
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Describes this node to peers that have no ids yet. Thread-safe. */
 public class BootstrapService extends BootstrapGrpc.BootstrapImplBase {
   private volatile Supplier<PeerState> state;
+  private volatile Consumer<Applicant> applicants = _ -> {};
 
   /**
    * @param hasData what it says until {@link #describeAs}
@@ -26,6 +31,19 @@ public class BootstrapService extends BootstrapGrpc.BootstrapImplBase {
     state = now;
   }
 
+  /** The listener gets each applicant that proves what a peer with its name and address must. */
+  public final void onApplicant(PeerSecurity security, Consumer<Applicant> listener) {
+    applicants =
+        applicant -> {
+          String host = Endpoint.parse(applicant.address().peer()).host();
+          if (!security.speaksFor(PeerGuard.SESSION.get(), applicant.name(), host)) {
+            throw new IllegalArgumentException(
+                "its certificate is not that of '%s' at %s".formatted(applicant.name(), host));
+          }
+          listener.accept(applicant);
+        };
+  }
+
   /** The service for the port for peers. */
   public final ServerServiceDefinition guarded() {
     return PeerGuard.around(this);
@@ -33,6 +51,20 @@ public class BootstrapService extends BootstrapGrpc.BootstrapImplBase {
 
   @Override
   public void describe(BootstrapRequest request, StreamObserver<NodeDescription> reply) {
+    try {
+      if (!request.getApplicant().isEmpty()) {
+        applicants.accept(
+            new Applicant(
+                request.getTicket(),
+                MembershipCodec.decodeAddress(request.getApplicant().asReadOnlyByteBuffer())));
+      }
+    } catch (IllegalArgumentException e) {
+      reply.onError(
+          Status.PERMISSION_DENIED
+              .withDescription("the caller cannot replace a member: " + e.getMessage())
+              .asRuntimeException());
+      return;
+    }
     reply.onNext(BootstrapCodec.encode(state.get()));
     reply.onCompleted();
   }

@@ -4,6 +4,7 @@ import dev.palisade.proto.raft.Hello;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.NodeId;
 import dev.palisade.tls.CertificateName;
+import dev.palisade.tls.ExpectedPeer;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -17,15 +18,20 @@ import org.jspecify.annotations.Nullable;
  * speak for another one. Without TLS, a node can claim to be any other.
  */
 final class CertifiedPeer {
-  private static final int NOBODY = 0;
 
   private final PeerSecurity security;
   private final Function<NodeId, @Nullable InetSocketAddress> members;
+  private final Function<NodeId, @Nullable String> names;
 
   /**
    * @param members the address of a member; null for other nodes
+   * @param names see {@link ExpectedPeer#name}
    */
-  CertifiedPeer(PeerSecurity security, Function<NodeId, @Nullable InetSocketAddress> members) {
+  CertifiedPeer(
+      PeerSecurity security,
+      Function<NodeId, @Nullable InetSocketAddress> members,
+      Function<NodeId, @Nullable String> names) {
+    this.names = names;
     this.security = security;
     this.members = members;
   }
@@ -37,10 +43,12 @@ final class CertifiedPeer {
       return null;
     }
     if (security.namesPeersByUri()) {
-      int certified = nodeOf(session);
-      return certified == hello.getFrom()
+      return new ExpectedPeer(
+                  hello.getFrom(), names.apply(new NodeId(hello.getFrom())), hostOf(hello))
+              .holds(session)
           ? null
-          : "the certificate of n%d cannot speak for n%d".formatted(certified, hello.getFrom());
+          : "the certificate of %s cannot speak for n%d"
+              .formatted(nodeOf(session), hello.getFrom());
     }
     String host = hostOf(hello);
     return security.speaksFor(session, host)
@@ -60,14 +68,26 @@ final class CertifiedPeer {
         : "";
   }
 
-  private static int nodeOf(SSLSession session) {
+  /** Whether a node of another cluster has a certificate that this one takes for its address. */
+  boolean isVerifiedStranger(Hello hello) {
+    SSLSession session = PeerGuard.SESSION.get();
+    try {
+      return session != null
+          && session.getPeerCertificates().length > 0
+          && security.speaksFor(session, Endpoint.parse(hello.getAddress()).host());
+    } catch (SSLPeerUnverifiedException none) {
+      return false;
+    }
+  }
+
+  private static String nodeOf(SSLSession session) {
     try {
       return CertificateName.of((X509Certificate) session.getPeerCertificates()[0])
           .filter(name -> name.kind() == CertificateName.Kind.NODE)
-          .map(name -> Integer.parseInt(name.name()))
-          .orElse(NOBODY);
+          .map(name -> name.isOfMember() ? "'" + name.name() + "'" : "n" + name.name())
+          .orElse("no node");
     } catch (SSLPeerUnverifiedException | CertificateException e) {
-      return NOBODY;
+      return "no node";
     }
   }
 }

@@ -3,6 +3,9 @@ package dev.palisade.raft.transport;
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
 import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
@@ -81,6 +84,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final PeerChannels channels;
   private final LinkIdentity identity;
   private final LinkSchemes schemes;
+  private volatile @Nullable Membership members;
   private volatile long folder = Roster.UNKNOWN_FOLDER;
   private final NonMemberAddresses strangers = new NonMemberAddresses();
   private final PeerLink.Shared shared;
@@ -162,6 +166,30 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     folder = id;
   }
 
+  /** Sets the configuration that has the names of the peers; call it before {@link #reach}. */
+  public void members(Membership now) {
+    members = now;
+  }
+
+  /** Null for a member without a name; empty if the name is not known. */
+  private @Nullable String nameOf(NodeId node) {
+    Membership now = members;
+    if (now == null || !now.isMember(node)) {
+      return "";
+    }
+    return now.profileOf(node) instanceof MemberProfile profile ? profile.name() : null;
+  }
+
+  /** Whether peers may still look for this id at this node's address. */
+  boolean isPredecessor(NodeId node) {
+    Membership now = members;
+    return now != null
+        && (now.isRetired(node)
+            || (now.addresses().get(node) instanceof MemberAddress address
+                && address.profile() != null
+                && Endpoint.isSame(address.peer(), identity.address())));
+  }
+
   /**
    * Sets the current peers.
    *
@@ -237,7 +265,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
     PeerLinks peer;
     PeerTraffic traffic = before == null ? new PeerTraffic() : before.traffic();
-    Supplier<ManagedChannel> channel = () -> channels.to(node, address, scheme, traffic);
+    Supplier<ManagedChannel> channel =
+        () -> channels.to(node, () -> nameOf(node), address, scheme, traffic);
     try {
       peer =
           new PeerLinks(
@@ -320,7 +349,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** The service for the peers of this node; the listener gets their messages. */
   public ServerServiceDefinition service(PeerListener listener) {
     gone = listener::gone;
-    CertifiedPeer certified = new CertifiedPeer(channels.security(), this::confirmedAddressOf);
+    CertifiedPeer certified =
+        new CertifiedPeer(channels.security(), this::confirmedAddressOf, this::nameOf);
     return PeerGuard.around(new PeerService(identity, this, inbound, certified, listener));
   }
 

@@ -1,12 +1,15 @@
 package dev.palisade.raft.transport;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.tls.ExpectedPeer;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the connections to peers. */
 record PeerChannels(PeerSecurity security, EventLoopGroup eventLoops) {
@@ -15,10 +18,14 @@ record PeerChannels(PeerSecurity security, EventLoopGroup eventLoops) {
 
   /** A channel that connects with its first call. */
   ManagedChannel to(
-      NodeId node, InetSocketAddress address, PeerScheme scheme, PeerTraffic traffic) {
+      NodeId node,
+      Supplier<@Nullable String> name,
+      InetSocketAddress address,
+      PeerScheme scheme,
+      PeerTraffic traffic) {
     return security
         .dialling(
-            node,
+            () -> new ExpectedPeer(node.value(), name.get(), address.getHostString()),
             scheme,
             NettyChannelBuilder.forAddress(address.getHostString(), address.getPort()))
         .directExecutor()

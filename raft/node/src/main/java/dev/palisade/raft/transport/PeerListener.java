@@ -41,6 +41,9 @@ public interface PeerListener {
   /** A peer connected; it supports feature levels up to this one. */
   default void supports(NodeId peer, int level) {}
 
+  /** A node of another cluster, which claims this address, takes this one for its peer. */
+  default void calledByOtherCluster(String address, boolean isCertified) {}
+
   /** The peer's process seems to have ended. */
   default void gone(NodeId peer) {}
 }

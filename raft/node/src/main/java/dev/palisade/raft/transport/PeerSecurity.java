@@ -3,8 +3,8 @@ package dev.palisade.raft.transport;
 import static dev.palisade.raft.transport.PeerScheme.HTTP;
 import static dev.palisade.raft.transport.PeerScheme.HTTPS;
 
-import dev.palisade.raft.NodeId;
 import dev.palisade.raft.sockets.BindAddress;
+import dev.palisade.tls.ExpectedPeer;
 import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
 import io.grpc.Server;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +62,11 @@ public final class PeerSecurity {
   }
 
   /** For a connection to this node: no other node is accepted in its place. */
-  NettyChannelBuilder dialling(NodeId node, PeerScheme scheme, NettyChannelBuilder builder) {
+  NettyChannelBuilder dialling(
+      Supplier<ExpectedPeer> node, PeerScheme scheme, NettyChannelBuilder builder) {
     return scheme == HTTP
         ? builder.usePlaintext()
-        : builder.sslContext(Objects.requireNonNull(tls).toNode(clusterId, node.value()));
+        : builder.sslContext(Objects.requireNonNull(tls).toNode(clusterId, node));
   }
 
   /** For a connection to a peer whose id is unknown: its certificate must have the dialled host. */
@@ -79,6 +81,14 @@ public final class PeerSecurity {
     return session == null
         ? rules.ports().contains(HTTP)
         : tls != null && tls.speaksFor(session, host);
+  }
+
+  /** The same for the member with this name, under an id that it has yet to get. */
+  boolean speaksFor(@Nullable SSLSession session, String name, String host) {
+    return session != null && namesPeersByUri()
+        ? new ExpectedPeer(0, name, host).holds(session)
+            && new ExpectedPeer(0, "", host).holds(session)
+        : speaksFor(session, host);
   }
 
   boolean namesPeersByUri() {

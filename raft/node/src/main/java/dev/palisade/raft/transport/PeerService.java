@@ -5,6 +5,7 @@ import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
 import dev.palisade.proto.raft.SnapshotReceipt;
+import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.NodeId;
@@ -100,6 +101,19 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     }
     NodeId peer = new NodeId(hello.getFrom());
     return transport.isEarly(peer) ? EarlyPeer.refusalOf(peer) : certified.defectOf(hello);
+  }
+
+  private void tellOfRefusal(Hello hello, String defect) {
+    if (hello.getClusterId() != identity.clusterId()) {
+      if (Endpoint.defectOf(hello.getAddress()) == null) {
+        listener.calledByOtherCluster(hello.getAddress(), certified.isVerifiedStranger(hello));
+      }
+    } else if (hello.getTo() > 0
+        && hello.getTo() != identity.self().value()
+        && transport.isPredecessor(new NodeId(hello.getTo()))) {
+      return;
+    }
+    refused.note(times -> LOG.warn("refusing a peer: {} ({} so far)", defect, times));
   }
 
   /** One stream of a peer. gRPC uses one thread at a time for it. */
@@ -206,7 +220,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     private void greet(PeerFrame first) {
       String defect = first.hasHello() ? defectOf(first.getHello()) : identity.defectOf(first);
       if (defect != null) {
-        refused.note(times -> LOG.warn("refusing a peer: {} ({} so far)", defect, times));
+        tellOfRefusal(first.getHello(), defect);
         close(Status.FAILED_PRECONDITION.withDescription(defect));
         return;
       }

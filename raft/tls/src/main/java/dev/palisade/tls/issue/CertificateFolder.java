@@ -96,6 +96,12 @@ public final class CertificateFolder {
         () -> issue(holder, new Subject(CertificateName.ofNode(clusterId(), node), hosts)));
   }
 
+  /** The same for the member with this name, whatever its id. */
+  public Path issueMember(String name, List<String> hosts) throws IOException {
+    Subject subject = new Subject(CertificateName.ofMember(clusterId(), name), hosts);
+    return alone(() -> issue(folder.resolve("node-" + name), subject));
+  }
+
   /** The same for a client. */
   public Path issueClient(String name) throws IOException {
     Path holder = clientFolder(name);

@@ -4,11 +4,13 @@ import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Names;
 import dev.palisade.kv.backup.file.BackupKey;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 import javax.crypto.Cipher;
@@ -69,8 +71,7 @@ public final class ClusterArchive implements Archive {
     if (folders.contains("bases")) {
       return new ClusterArchive(target, "", 0, key);
     }
-    List<String> homes =
-        folders.stream().filter(name -> name.matches("cluster-\\d+-[0-9a-f]+")).toList();
+    List<String> homes = homesAmong(folders);
     if (homes.size() != 1) {
       throw new IOException(
           homes.isEmpty()
@@ -79,6 +80,24 @@ public final class ClusterArchive implements Archive {
                   + String.join(", ", homes));
     }
     return new ClusterArchive(target, homes.getFirst() + "/", 0, key);
+  }
+
+  /** The folders of all clusters in a target, in the order in which the clusters began. */
+  public static List<String> homesIn(ArchiveTarget target) throws IOException {
+    return homesAmong(target.folders()).stream()
+        .sorted(
+            Comparator.comparing(
+                home -> new BigInteger(home.substring(home.lastIndexOf('-') + 1), 16)))
+        .toList();
+  }
+
+  /** The archive in one of these folders. */
+  public static ClusterArchive at(ArchiveTarget target, String home, @Nullable BackupKey key) {
+    return new ClusterArchive(target, home + "/", 0, key);
+  }
+
+  private static List<String> homesAmong(List<String> folders) {
+    return folders.stream().filter(name -> name.matches("cluster-\\d+-[0-9a-f]+")).toList();
   }
 
   /** The id of its cluster; 0 until an object was read. */

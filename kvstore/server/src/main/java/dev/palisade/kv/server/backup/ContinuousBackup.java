@@ -103,7 +103,7 @@ public final class ContinuousBackup {
     return Job.periodic(name, 100, REPORT).atStop(Stop.finish(stopMillis));
   }
 
-  private static BackupKey readKey(Path file) throws IOException {
+  static BackupKey readKey(Path file) throws IOException {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new IOException("backup-key-file " + file + " is not a file that this node may read");
     }

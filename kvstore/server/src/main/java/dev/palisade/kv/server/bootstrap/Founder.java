@@ -2,10 +2,16 @@ package dev.palisade.kv.server.bootstrap;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.server.backup.FormerArchives;
+import dev.palisade.kv.server.config.BackupSettings;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.jobs.EventLoops;
@@ -13,6 +19,8 @@ import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
+import dev.palisade.raft.replica.bootstrap.Applicant;
+import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Decision;
 import dev.palisade.raft.replica.bootstrap.Identity;
@@ -61,6 +69,9 @@ public final class Founder implements AutoCloseable {
   private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final int MOST_WAITING = 256;
 
+  /** A leader needs some seconds to find a member silent; that is worth no warning. */
+  private static final long SUCCESSION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   /**
    * A finished state within the data folder.
    *
@@ -82,6 +93,7 @@ public final class Founder implements AutoCloseable {
   private final BlockingQueue<Consumer<Newcomer>> inputs = new ArrayBlockingQueue<>(MOST_WAITING);
   private final Map<String, Long> warnedAtNanos = new HashMap<>();
   private final Farewell farewell = new Farewell();
+  private long patienceNanos = Newcomer.PATIENCE_NANOS;
 
   /**
    * Opens the port for peers.
@@ -131,20 +143,60 @@ public final class Founder implements AutoCloseable {
    * @throws BootstrapException if the peers refuse this node
    */
   public void beginEmpty() throws IOException, InterruptedException {
-    NodeId self = initial.self();
-    Membership members = initial.members();
-    port.expect(members);
     LOG.info(
         "the data folder is empty; {} the cluster {}",
         initial.isExisting() ? "joining" : "founding",
         initial.initialCluster());
-    folder.install(
-        await(
-            initial.isExisting()
-                ? Newcomer.joining(
-                    Objects.requireNonNull(members.addresses().get(self)),
-                    members.addresses().values())
-                : founder(new Charter(members, initial.token(), ""), self, false, () -> {})));
+    folder.install(identityOf(await(empty())));
+  }
+
+  /**
+   * The same in a cluster that replaces its lost members, or restores its backup if all are lost.
+   */
+  public void beginOrSucceed(@Nullable BackupSettings backup)
+      throws IOException, InterruptedException {
+    LOG.info("the data folder is empty; looking for the cluster {}", initial.initialCluster());
+    Applicant self = new Applicant(RANDOM.nextLong(), ownAddress());
+    ArchiveCheck check =
+        backup == null
+            ? ArchiveCheck.none()
+            : new ArchiveCheck(new FormerArchives(backup)::names, backup.restoreFrom());
+    patienceNanos = SUCCESSION_NANOS;
+    Decision decision = await(empty().replacesLostMembers(self, check));
+    if (backup == null || !(decision instanceof Decision.Restore(var archive))) {
+      folder.install(identityOf(decision));
+      return;
+    }
+    LOG.info("all founders are empty; restoring {}", archive);
+    StateBuilder state = StateBuilder.in(folder.scratch());
+    StateSummary found = new FormerArchives(backup).restore(archive, state);
+    EntryId applied = state.finish(initial.members(), Continuation.NEW_EPOCH).lastIncluded();
+    String fingerprint =
+        "%s at entry %d and revision %d, %s"
+            .formatted(archive, applied.index(), found.revision(), found.contentHash());
+    LOG.info("founding a cluster with the data '{}'", fingerprint);
+    Newcomer restored =
+        founder(new Charter(initial.members(), "", fingerprint), initial.self(), true, () -> {});
+    Identity identity = identityOf(await(restored.replacesLostMembers(self, ArchiveCheck.none())));
+    folder.draftState(folder.scratch());
+    folder.install(identity, applied, RANDOM.nextLong());
+  }
+
+  private Newcomer empty() throws IOException {
+    NodeId self = initial.self();
+    Membership members = initial.members();
+    port.expect(members);
+    return initial.isExisting()
+        ? Newcomer.joining(ownAddress(), members.addresses().values())
+        : founder(new Charter(members, initial.token(), ""), self, false, () -> {});
+  }
+
+  private MemberAddress ownAddress() {
+    return Objects.requireNonNull(initial.members().addresses().get(initial.self()));
+  }
+
+  private static Identity identityOf(Decision decision) {
+    return ((Decision.Start) decision).identity();
   }
 
   /**
@@ -162,7 +214,7 @@ public final class Founder implements AutoCloseable {
     Charter charter = new Charter(members, "", state.fingerprint());
     Invariant.check(charter.hasData(), "a state has a fingerprint");
     LOG.info("founding a cluster with the data '{}'", state.fingerprint());
-    Identity identity = await(founder(charter, self, needsAll, commitment));
+    Identity identity = identityOf(await(founder(charter, self, needsAll, commitment)));
     commitment.make();
     folder.draftState(state.folder());
     folder.install(identity, state.applied(), RANDOM.nextLong());
@@ -194,7 +246,8 @@ public final class Founder implements AutoCloseable {
         });
   }
 
-  private Identity await(Newcomer newcomer) throws IOException, InterruptedException {
+  private Decision await(Newcomer newcomer) throws IOException, InterruptedException {
+    inputs.clear();
     port.onCall(
         peer -> {
           farewell.calledBy(peer);
@@ -216,13 +269,17 @@ public final class Founder implements AutoCloseable {
         }
         Decision decision = newcomer.decide(now);
         port.describeAs(newcomer.state());
-        if (decision instanceof Decision.Start || now - beganNanos > Newcomer.PATIENCE_NANOS) {
+        port.applyAs(newcomer.applicant());
+        if (decision instanceof Decision.Start || now - beganNanos > patienceNanos) {
           warnOf(newcomer.obstacles(), now);
         }
         switch (decision) {
-          case Decision.Start(var identity) -> {
+          case Decision.Restore _ -> {
+            return decision;
+          }
+          case Decision.Start _ -> {
             farewell.await(Newcomer.PATIENCE_NANOS);
-            return identity;
+            return decision;
           }
           case Decision.Refuse(var why) ->
               throw new BootstrapException(why + ". " + InitialCluster.AFTER_REFUSAL);

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.bootstrap;
 
+import dev.palisade.kv.server.config.ClusterSettings;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What etcd's flags say about a member and its first cluster.
@@ -33,7 +35,7 @@ public record InitialCluster(
     boolean forcesNew) {
   /** How a member returns that has lost its data, or was removed. */
   public static final String STEPS_TO_RETURN =
-      "To bring it back as a new member: if 'etcdctl member list' shows it, run 'etcdctl member remove ID'; run 'etcdctl member add NAME --peer-urls=URL'; then start it on an empty data folder with the initial-cluster that this prints, and with --initial-cluster-state=existing";
+      "To bring it back as a new member: if 'etcdctl member list' shows it, run 'etcdctl member remove ID'; run 'etcdctl member add NAME --peer-urls=URL'; then start it on an empty data folder with the initial-cluster that this prints, and with --initial-cluster-state=existing. Under 'palisade server', that is 'palisade member remove NAME', 'palisade member add --voter URL' and --join=true. With replace-lost-members=true on all nodes, a member that is still listed needs only an empty folder";
 
   /** What to do when the peers refuse a node without its data. */
   public static final String AFTER_REFUSAL =
@@ -50,6 +52,18 @@ public record InitialCluster(
       List<String> advertisedPeerUrls,
       List<String> clientUrls) {
     this(name, initialCluster, isExisting, token, advertisedPeerUrls, clientUrls, false);
+  }
+
+  /** The same as these settings of {@code palisade server} say, whose members all have names. */
+  public static InitialCluster of(ClusterSettings cluster) {
+    MemberProfile own = Objects.requireNonNull(cluster.own().address().profile());
+    String all =
+        cluster.members().stream()
+            .map(each -> Objects.requireNonNull(each.address().profile()))
+            .map(each -> each.name() + "=" + each.peerUrls().getFirst())
+            .collect(Collectors.joining(","));
+    return new InitialCluster(
+        own.name(), all, cluster.joins(), "", own.peerUrls(), own.clientUrls());
   }
 
   /** This member with these peer URLs. */

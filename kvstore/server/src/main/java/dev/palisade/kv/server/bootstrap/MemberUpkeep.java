@@ -2,6 +2,8 @@ package dev.palisade.kv.server.bootstrap;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.etcd.cluster.MemberIds;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.port.EdgeTimer;
@@ -13,8 +15,12 @@ import dev.palisade.raft.core.NamedMembers;
 import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.runtime.RaftNode;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Announces this node to its peers, and while it leads, requests what {@link NamedMembers} plans.
@@ -27,7 +33,15 @@ public final class MemberUpkeep {
   private final MemberAddress own;
   private final RaftNode<?> node;
 
-  public MemberUpkeep(ServerConfig config, RaftNode<?> node) {
+  private final @Nullable Replacements replacements;
+  private final FormerCluster former;
+
+  public MemberUpkeep(ServerConfig config, RaftNode<?> node, AuditTrail audit) {
+    replacements = config.cluster().replacesLost() ? new Replacements(node, audit) : null;
+    former = new FormerCluster(config.data());
+    if (config.cluster().charter() instanceof Charter charter && !charter.hasData()) {
+      node.onOtherCluster(former::calledBy);
+    }
     this.node = node;
     clusterId = config.clusterId();
     own = config.own().address();
@@ -43,6 +57,17 @@ public final class MemberUpkeep {
     if (change != null) {
       replica.change(change, (_, _) -> {});
     }
+    if (replacements != null) {
+      replacements.look();
+    }
+  }
+
+  /** What health says about the members. One thread at a time calls it. */
+  public List<HealthCheck> checks() {
+    return Stream.concat(
+            former.check(node.replica().membership().members().size() == 1).stream(),
+            Stream.ofNullable(replacements).flatMap(each -> each.check().stream()))
+        .toList();
   }
 
   /**

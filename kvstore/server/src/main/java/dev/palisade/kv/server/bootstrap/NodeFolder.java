@@ -144,6 +144,11 @@ public final class NodeFolder implements AutoCloseable {
     }
   }
 
+  /** A place to build a state, which {@link #tidy} removes. */
+  Path scratch() {
+    return draft.resolve("built");
+  }
+
   /** Takes a finished state from elsewhere in the data folder. */
   void draftState(Path built) throws IOException {
     DurableFiles.createFolder(draft);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param backlogBytes how much log a node keeps while the archive lacks it
  * @param checkSeconds how often the leader reads every object; 0 for never
  * @param rehearseSeconds how often the leader restores the newest moment; 0 for never
+ * @param restoreFrom the archive that empty founders restore; empty for none
  */
 public record BackupSettings(
     String target,
@@ -20,7 +21,8 @@ public record BackupSettings(
     long keepSeconds,
     long backlogBytes,
     long checkSeconds,
-    long rehearseSeconds) {
+    long rehearseSeconds,
+    String restoreFrom) {
 
   /** Null for no continuous backup. */
   static @Nullable BackupSettings read(GivenSettings given) {
@@ -43,7 +45,12 @@ public record BackupSettings(
             given.number(ConfigKey.BACKUP_KEEP_SECONDS),
             given.number(ConfigKey.BACKUP_BACKLOG_BYTES),
             given.number(ConfigKey.BACKUP_CHECK_SECONDS),
-            given.number(ConfigKey.BACKUP_REHEARSE_SECONDS));
+            given.number(ConfigKey.BACKUP_REHEARSE_SECONDS),
+            given.text(ConfigKey.RESTORE_FROM));
+    if (!settings.restoreFrom().isEmpty()
+        && (target.isEmpty() || !given.isTrue(ConfigKey.REPLACE_LOST_MEMBERS))) {
+      throw given.wrong(ConfigKey.RESTORE_FROM, "needs backup-to and replace-lost-members=true");
+    }
     return target.isEmpty() ? null : settings;
   }
 }

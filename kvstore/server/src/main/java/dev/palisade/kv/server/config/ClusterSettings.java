@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members ascending by id, this node included
  * @param joins whether this node is added to an existing cluster
+ * @param lacksIds whether the settings have only names, so that both ids are placeholders
+ * @param replacesLost see {@link ConfigKey#REPLACE_LOST_MEMBERS}
  * @param identity what a bootstrap has found; null if the settings give ids and members
  */
 public record ClusterSettings(
@@ -22,6 +24,8 @@ public record ClusterSettings(
     NodeId self,
     List<MemberEndpoints> members,
     boolean joins,
+    boolean lacksIds,
+    boolean replacesLost,
     @Nullable Identity identity) {
 
   static ClusterSettings read(GivenSettings given) {
@@ -37,7 +41,24 @@ public record ClusterSettings(
           ConfigKey.JOIN,
           "needs other members besides this node: those of the cluster that it joins");
     }
-    return new ClusterSettings(given.number(ConfigKey.CLUSTER_ID), self, members, joins, null);
+    boolean replacesLost = given.isTrue(ConfigKey.REPLACE_LOST_MEMBERS);
+    if (replacesLost && !members.get(ids.indexOf(self)).isNamed()) {
+      throw given.wrong(
+          ConfigKey.REPLACE_LOST_MEMBERS,
+          "needs names in members, and neither node-id nor cluster-id");
+    }
+    return new ClusterSettings(
+        given.number(ConfigKey.CLUSTER_ID),
+        self,
+        members,
+        joins,
+        given.isDefault(ConfigKey.NODE_ID),
+        replacesLost,
+        null);
+  }
+
+  ClusterSettings with(Identity found) {
+    return new ClusterSettings(id, self, members, joins, false, replacesLost, found);
   }
 
   /**

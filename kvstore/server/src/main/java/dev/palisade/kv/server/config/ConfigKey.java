@@ -26,12 +26,11 @@ import org.jspecify.annotations.Nullable;
  * setting's subject reads it, as {@link BackupSettings} does.
  */
 public enum ConfigKey {
-  NODE_ID(
-      Group.FIRST_CLUSTER,
-      number(1, Integer.MAX_VALUE),
-      "id of this node; must be listed in members"),
+  NODE_ID(Group.FIRST_CLUSTER, number(1, Integer.MAX_VALUE), "id of this node, if members has ids"),
   CLUSTER_ID(
-      Group.FIRST_CLUSTER, number(1, Long.MAX_VALUE), "id of the cluster, the same on all members"),
+      Group.FIRST_CLUSTER,
+      number(1, Long.MAX_VALUE),
+      "id of the cluster, the same on all nodes, if members has ids"),
   DATA(
       Group.FIRST_CLUSTER,
       FOLDER,
@@ -39,7 +38,11 @@ public enum ConfigKey {
   MEMBERS(
       Group.FIRST_CLUSTER,
       TEXT,
-      "every member as ID=PEER_HOST:PORT,CLIENT_HOST:PORT, separated by semicolons"),
+      "every member as NAME=PEER_HOST:PORT,CLIENT_HOST:PORT, separated by semicolons; or with ids in place of all names"),
+  NAME(
+      Group.FIRST_CLUSTER,
+      TEXT.orEmpty(),
+      "name of this node, if members has names; empty for the host's name"),
   TLS(
       Group.FIRST_CLUSTER,
       FOLDER.orEmpty(),
@@ -122,6 +125,10 @@ public enum ConfigKey {
       Group.ETCD,
       number(100, 86_400_000).byDefault(5_000),
       "how often a quiet watch on the etcd port is told the revision, if it asks for that"),
+  REPLACE_LOST_MEMBERS(
+      Group.MEMBERSHIP,
+      flag(false),
+      "true lets a node that starts empty take the place of the silent member with its name and address; a new cluster then needs all founders, and a backup-to without an archive; give all nodes the same"),
   EVICT_AFTER_SECONDS(
       Group.MEMBERSHIP,
       number(0, 86_400).byDefault(0),
@@ -192,6 +199,10 @@ public enum ConfigKey {
       Group.BACKUP,
       FILE.orEmpty(),
       "file with the key that encrypts the continuous backup, 64 hexadecimal digits; empty for none"),
+  RESTORE_FROM(
+      Group.BACKUP,
+      TEXT.orEmpty(),
+      "with replace-lost-members, the newest archive in backup-to, as the log names it: the nodes restore it if all of them are empty; empty for none"),
   BACKUP_KEEP_SECONDS(
       Group.BACKUP,
       number(10, 31_536_000).byDefault(259_200),

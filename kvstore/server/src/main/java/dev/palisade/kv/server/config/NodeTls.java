@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.tls.CertificateName;
 import dev.palisade.tls.NodeIdentity;
 import dev.palisade.tls.Tls;
@@ -86,7 +87,10 @@ public record NodeTls(@Nullable Tls clients, @Nullable Tls peers, @Nullable Tls 
         new NodeIdentity(
             CertificateName.ofNode(config.clusterId(), config.self().value()),
             files.equals(security.clientTls()) ? config.own().clients().getHostString() : null,
-            files.equals(security.peerTls()) ? config.own().peers().getHostString() : null);
+            files.equals(security.peerTls()) ? config.own().peers().getHostString() : null,
+            config.own().address().profile() instanceof MemberProfile profile
+                ? profile.name()
+                : null);
     return read(files, security.rules(), node);
   }
 

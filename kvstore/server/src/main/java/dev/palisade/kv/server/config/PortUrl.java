@@ -29,7 +29,7 @@ public record PortUrl(boolean hasTls, SocketAddress socket) {
    * @param hasTlsByDefault for the form without a scheme
    * @throws IllegalArgumentException saying what is wrong with it
    */
-  static PortUrl parse(String text, boolean hasTlsByDefault) {
+  public static PortUrl parse(String text, boolean hasTlsByDefault) {
     String[] parts = text.split("://", 2);
     if (parts.length == 1) {
       return new PortUrl(hasTlsByDefault, withAnyPort(text));

@@ -218,13 +218,14 @@ public record ServerConfig(
             given.put(keyOf(name, "flag --"), new Given(value, sourceOfFlag.apply(name))));
     List<String> warnings = warningsOf(given);
     given.replaceAll(GivenPaths.of(environment)::resolve);
+    given.putAll(new MemberNames(new GivenSettings(given)).placeholders());
     return read(new GivenSettings(given), process, warnings);
   }
 
   /** These settings for a node whose bootstrap has ended. */
   public ServerConfig with(Identity found) {
     return new ServerConfig(
-        new ClusterSettings(clusterId(), self(), cluster.members(), cluster.joins(), found),
+        cluster.with(found),
         storage,
         listen,
         security,

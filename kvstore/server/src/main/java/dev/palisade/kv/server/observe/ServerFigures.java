@@ -47,6 +47,7 @@ public final class ServerFigures {
   private volatile Optional<Supplier<BackupState>> backup = Optional.empty();
   private volatile Headroom headroom = Headroom.getDefaultInstance();
   private volatile Optional<HealthCheck> certificate = Optional.empty();
+  private volatile List<HealthCheck> members = List.of();
   private volatile List<LimitUse> limits = List.of();
 
   public ServerFigures(
@@ -94,6 +95,10 @@ public final class ServerFigures {
     certificate = Optional.of(now);
   }
 
+  public void membersChecked(List<HealthCheck> now) {
+    members = now;
+  }
+
   public Headroom headroom() {
     return headroom.toBuilder().addAllLimits(limits).build();
   }
@@ -134,7 +139,8 @@ public final class ServerFigures {
         loops.stream().map(LoopProbe::figures).toList(),
         jobs.figures(),
         traffic.get(),
-        certificate);
+        certificate,
+        members);
   }
 
   /** What the state contains; null if it was busy for too long. */

@@ -42,6 +42,7 @@ final class IdAgreement {
   private final Consumer<Founding> save;
   private Founding vote;
   private boolean hasBegun;
+  private boolean needsAllPromises;
   private long nextBallotNanos;
 
   /** Each doubles the wait, so that the four saves of a ballot fit however slow the disks are. */
@@ -53,6 +54,11 @@ final class IdAgreement {
     voters = vote.charter().members().voters();
     rank = voters.indexOf(vote.node());
     ownId = ClusterIds.of(random);
+  }
+
+  /** From now on, an id is chosen only when every founder has a vote on its disk. */
+  void needAllPromises() {
+    needsAllPromises = true;
   }
 
   Founding vote() {
@@ -82,6 +88,9 @@ final class IdAgreement {
       }
     }
     List<Founding> promises = votes(peers, each -> each.promised() == ballot);
+    if (needsAllPromises && promises.size() < voters.size()) {
+      promises = List.of();
+    }
     if (ballot % RANKS == rank && vote.accepted() < ballot && isMajority(promises)) {
       Founding highest = Collections.max(promises, Comparator.comparingLong(Founding::accepted));
       accept(highest.accepted() == 0 ? ownId : highest.clusterId()); // Keeps A3.

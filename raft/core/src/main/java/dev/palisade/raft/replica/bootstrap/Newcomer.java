@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>N3: a founder enters only a cluster with its own charter.
  *   <li>N4: it founds no empty cluster while it knows of a peer that has data and counts on it. A
  *       founder without peers first listens whether one calls.
+ *   <li>N5: if its cluster {@link #replacesLostMembers}, it founds it only while all founders
+ *       answer, and an {@link ArchiveCheck} allows it.
  * </ul>
  */
 public final class Newcomer {
@@ -59,6 +61,12 @@ public final class Newcomer {
   private final TreeSet<String> peers = new TreeSet<>();
   private final TreeMap<String, PeerState> answers = new TreeMap<>();
   private final TreeMap<String, Long> calledAtNanos = new TreeMap<>();
+
+  /** Null unless the cluster replaces lost members. */
+  private @Nullable Claim claim;
+
+  private ArchiveCheck backup = ArchiveCheck.none();
+  private boolean isClaiming;
   private boolean wasDialled;
   private @Nullable Long majoritySinceNanos;
   private @Nullable Long refusedSinceNanos;
@@ -96,6 +104,21 @@ public final class Newcomer {
         members.values(),
         new IdAgreement(vote, random, save),
         needsAll);
+  }
+
+  /** Makes this a node of a cluster that replaces its lost members. Call it first. */
+  public Newcomer replacesLostMembers(Applicant self, ArchiveCheck check) {
+    claim = new Claim(self);
+    backup = check;
+    if (agreement != null) {
+      agreement.needAllPromises();
+    }
+    return this;
+  }
+
+  /** What it sends with each question; null while it asks for no id. A successor begins empty. */
+  public @Nullable Applicant applicant() {
+    return claim == null || hasData() ? null : claim.applicant();
   }
 
   /** What this node answers to its peers. */
@@ -142,6 +165,13 @@ public final class Newcomer {
       return WAIT;
     }
     List<Running> running = all(Running.class).filter(this::concerns).toList();
+    if (claim != null && !running.isEmpty()) {
+      majoritySinceNanos = null;
+      Decision claimed =
+          claim.decide(running, answers, agreement == null ? null : agreement.vote(), nowNanos);
+      isClaiming = claimed instanceof Decision.Wait;
+      return claimed;
+    }
     Decision decision =
         !running.isEmpty()
             ? enter(running, nowNanos)
@@ -157,10 +187,16 @@ public final class Newcomer {
       return List.of(); // The refusal will say why.
     }
     List<String> all = new ArrayList<>();
+    boolean claims = claim != null && all(Running.class).anyMatch(this::concerns);
+    if (claim != null && claims && isClaiming) {
+      all.add(claim.obstacle());
+    } else if (majoritySinceNanos != null && backup.obstacle() instanceof String why) {
+      all.add(why);
+    }
     answers.forEach(
         (peer, state) -> {
           String obstacle = obstacleOf(state);
-          if (obstacle != null) {
+          if (obstacle != null && (!claims || !isNode(state))) {
             all.add(peer + " " + obstacle);
           }
         });
@@ -201,6 +237,7 @@ public final class Newcomer {
   private boolean concerns(Running peer) {
     return agreement == null
         || isOwn(peer.charter())
+        || (claim != null && !hasData())
         || (!hasData() && idIn(peer) > 0 && !replaces(peer));
   }
 
@@ -252,16 +289,7 @@ public final class Newcomer {
     if (charter != null && isFounder) {
       return new Decision.Start(new Identity(newest.clusterId(), self, charter.members(), charter));
     }
-    // It is no member until its own log says so.
-    List<NodeId> others = members.voters().stream().filter(each -> !each.equals(self)).toList();
-    return others.isEmpty()
-        ? WAIT
-        : new Decision.Start(
-            new Identity(
-                newest.clusterId(),
-                self,
-                Membership.ofVoters(others).withAddresses(members.addresses()),
-                charter));
+    return newest.joinAs(self);
   }
 
   /** A member without a name had been added to the data's earlier cluster, but never ran there. */
@@ -281,7 +309,16 @@ public final class Newcomer {
     boolean mayVote = agreement.hasMajorityWith(founders) && (haveAllCome || !needsAll);
     boolean mayHearMore = (listens() && wasDialled) || all(Silent.class).anyMatch(Silent::mayRun);
     long patience = mayHearMore && !hasData() ? LONG_PATIENCE_NANOS : PATIENCE_NANOS;
+    if (claim != null) { // Keeps N5.
+      mayVote = listed.stream().allMatch(peer -> answers.get(peer) instanceof Founding);
+    }
     if (!hasAskedEnough(mayVote && !wouldHideData(nowNanos), patience, nowNanos)) {
+      return WAIT;
+    }
+    if (backup.instead(nowNanos) instanceof Decision other) {
+      return other;
+    }
+    if (claim != null && founders.size() < listed.size()) {
       return WAIT;
     }
     OptionalLong id = agreement.step(founders, nowNanos);
@@ -304,7 +341,10 @@ public final class Newcomer {
       case Silent _ -> called != null && !isLongAgo(called, nowNanos);
       case Foreign _ -> true;
       case Preparing(var hasData) -> hasData;
-      case Founding founding -> founding.charter().hasData();
+      // Such a peer may have restored sooner than this node. By N5, it still prevents an empty
+      // cluster.
+      case Founding founding ->
+          founding.charter().hasData() && (claim == null || !listed.contains(peer));
       case Running running -> listed.contains(peer) || replaces(running);
     };
   }
@@ -312,6 +352,7 @@ public final class Newcomer {
   /** Keeps N1. */
   private boolean hasAskedEnough(boolean hasMajority, long patienceNanos, long nowNanos) {
     boolean hasHeardAll = !listens() && all(Silent.class).findAny().isEmpty();
+    hasHeardAll &= claim == null || hasData(); // A member that was added later may still call.
     majoritySinceNanos = since(hasMajority, majoritySinceNanos, nowNanos);
     return majoritySinceNanos != null
         && (hasHeardAll || nowNanos - majoritySinceNanos >= patienceNanos);
@@ -341,11 +382,7 @@ public final class Newcomer {
 
   /** The id of this node's address according to that peer; 0 if it has none. */
   private int idIn(Running peer) {
-    return peer.members().addresses().entrySet().stream()
-        .filter(each -> each.getValue().overlaps(own))
-        .mapToInt(each -> each.getKey().value())
-        .max()
-        .orElse(0);
+    return peer.idAt(own);
   }
 
   private String addressOf(Running peer) {

@@ -1,8 +1,11 @@
 package dev.palisade.raft.replica.bootstrap;
 
+import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** What answers at the address of a peer. */
@@ -29,10 +32,43 @@ public sealed interface PeerState {
    *
    * @param members as it has applied them; an id that is not committed may be given again
    * @param haveRun the nodes on its roster
+   * @param grants the ids that it has given as a leader, by the ticket of each {@link Applicant}
    */
   record Running(
-      long clusterId, @Nullable Charter charter, Membership members, List<NodeId> haveRun)
-      implements PeerState {}
+      long clusterId,
+      @Nullable Charter charter,
+      Membership members,
+      List<NodeId> haveRun,
+      SortedMap<Long, NodeId> grants)
+      implements PeerState {
+    /** A node that has given no id. */
+    public Running(
+        long clusterId, @Nullable Charter charter, Membership members, List<NodeId> haveRun) {
+      this(clusterId, charter, members, haveRun, Collections.emptySortedMap());
+    }
+
+    /** The newest id at this address; 0 if there is none. */
+    int idAt(MemberAddress address) {
+      return members.addresses().entrySet().stream()
+          .filter(each -> each.getValue().overlaps(address))
+          .mapToInt(each -> each.getKey().value())
+          .max()
+          .orElse(0);
+    }
+
+    /** How a node joins under this id. It is no member until its own log says so. */
+    Decision joinAs(NodeId self) {
+      List<NodeId> others = members.voters().stream().filter(each -> !each.equals(self)).toList();
+      return others.isEmpty()
+          ? new Decision.Wait()
+          : new Decision.Start(
+              new Identity(
+                  clusterId,
+                  self,
+                  Membership.ofVoters(others).withAddresses(members.addresses()),
+                  charter));
+    }
+  }
 
   /** Another store, such as {@code etcd 3.5.30}. */
   record Foreign(String program) implements PeerState {}

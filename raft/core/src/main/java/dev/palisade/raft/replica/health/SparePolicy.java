@@ -6,6 +6,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Event.Caution;
 import dev.palisade.raft.core.Event.MembershipRequested;
+import dev.palisade.raft.core.NamedMembers;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.detect.Report;
@@ -69,6 +70,12 @@ public final class SparePolicy {
         health.verdicts().stream().filter(each -> isDead(each, membership, health)).findFirst();
     Optional<NodeId> spare =
         membership.learners().stream().filter(each -> isReady(each, status, health)).findFirst();
+    // An eviction would stop the machine on which a successor runs.
+    if (membership.learners().stream()
+        .anyMatch(
+            each -> NamedMembers.twinOf(membership, each).isPresent() && health.hears(each))) {
+      return null;
+    }
     if (dead.isEmpty() || spare.isEmpty()) {
       return null;
     }

@@ -12,6 +12,7 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,6 +193,48 @@ class NewcomerTest {
     assertThat(decide(node, new Founding(DATA, N2), new Running(7, EMPTY, THREE, List.of(N1, N2))))
         .isEqualTo(WAIT);
     assertThat(node.state()).isNotEqualTo(new Founding(DATA, N1));
+  }
+
+  @Test
+  void anEmptyFolderTakesOnlyTheIdThatItsOwnTicketGets() {
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+    Running unaware = new Running(7, EMPTY, THREE, List.of());
+    assertThat(decide(node, unaware, unaware)).isEqualTo(WAIT);
+    assertThat(node.applicant()).isEqualTo(new Applicant(5, address(1)));
+
+    NodeId fourth = new NodeId(4);
+    Running forTwin =
+        new Running(7, EMPTY, members(4, 2, 3), List.of(), new TreeMap<>(Map.of(6L, fourth)));
+    assertThat(decide(node, forTwin, unaware)).isEqualTo(WAIT);
+    Running forIt =
+        new Running(7, EMPTY, members(4, 2, 3), List.of(), new TreeMap<>(Map.of(5L, fourth)));
+    assertThat(((Decision.Start) decide(node, forIt, DOWN)).identity().self()).isEqualTo(fourth);
+  }
+
+  @Test
+  void aFounderWithItsVoteEntersOnlyWhenAllMembersAnswer() {
+    Newcomer node = replacing(new Founding(EMPTY, N1, 64, 0, 0));
+    Running peer = new Running(7, EMPTY, THREE, List.of(N2));
+
+    assertThat(decide(node, peer, DOWN)).isEqualTo(WAIT);
+    assertThat(decide(node, peer, peer)).isInstanceOf(Decision.Start.class);
+  }
+
+  @Test
+  void anEmptyMajorityWaitsAndNamesTheRecovery() {
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+
+    assertThat(decide(node, new Founding(EMPTY, N2), new Running(7, EMPTY, THREE, List.of(N1, N2))))
+        .isEqualTo(WAIT);
+    assertThat(node.obstacles())
+        .singleElement()
+        .asString()
+        .contains("[m1:2380, m2:2380] are empty", "palisade recover");
+  }
+
+  private static Newcomer replacing(Founding vote) {
+    return Newcomer.founding(vote, false, 1, _ -> {})
+        .replacesLostMembers(new Applicant(5, address(1)), ArchiveCheck.none());
   }
 
   /** The decision after m2 and m3 have given these answers for long enough. */

@@ -1,0 +1,79 @@
+package dev.palisade.raft.replica.bootstrap;
+
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps empty founders from hiding a backup. They found an empty cluster only if its target answers
+ * and holds no archive. They restore only the archive that the operator names, and only if it is
+ * the newest, so a name that stays in the settings decides nothing after the next loss. Not
+ * thread-safe.
+ */
+public final class ArchiveCheck {
+  private static final long LOOK_AGAIN_NANOS = 2_000_000_000L;
+
+  /** The target of the continuous backup. */
+  @FunctionalInterface
+  public interface Target {
+    /** Their names, the newest last. */
+    List<String> archives() throws IOException;
+  }
+
+  private final Target target;
+  private final String chosen;
+  private @Nullable Long lookedNanos;
+  private @Nullable Decision instead;
+  private @Nullable String obstacle;
+
+  /**
+   * @param chosen the archive to restore; empty for none
+   */
+  public ArchiveCheck(Target target, String chosen) {
+    this.target = target;
+    this.chosen = chosen;
+  }
+
+  /** For a cluster without a backup. */
+  public static ArchiveCheck none() {
+    return new ArchiveCheck(List::of, "");
+  }
+
+  /** What founders do instead of founding an empty cluster; null if they may found one. */
+  @Nullable Decision instead(long nowNanos) {
+    if (lookedNanos == null || nowNanos - lookedNanos >= LOOK_AGAIN_NANOS) {
+      lookedNanos = nowNanos;
+      obstacle = look();
+      instead =
+          obstacle != null
+              ? new Decision.Wait()
+              : chosen.isEmpty() ? null : new Decision.Restore(chosen);
+    }
+    return instead;
+  }
+
+  /** Why they had to wait at the last look. */
+  @Nullable String obstacle() {
+    return obstacle;
+  }
+
+  private @Nullable String look() {
+    List<String> archives;
+    try {
+      archives = target.archives();
+    } catch (IOException e) {
+      return "all founders are empty, and backup-to does not answer: %s. Correct that, or start all nodes without backup-to for an empty cluster"
+          .formatted(e.getMessage());
+    }
+    if (archives.isEmpty()) {
+      return chosen.isEmpty()
+          ? null
+          : "restore-from is '%s', but backup-to holds no archive. Correct backup-to, or start all nodes without restore-from for an empty cluster"
+              .formatted(chosen);
+    }
+    return archives.getLast().equals(chosen)
+        ? null
+        : "all founders are empty, but backup-to holds an archive. To restore the newest one, start all nodes with restore-from=%s. For an empty cluster, give them another backup-to"
+            .formatted(archives.getLast());
+  }
+}
