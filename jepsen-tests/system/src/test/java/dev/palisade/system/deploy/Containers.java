@@ -21,7 +21,7 @@ final class Containers {
 
   private static final String IMAGE =
       """
-      mkdir -p root/usr root/etc root/dev root/proc root/data root/tls root/tmp
+      mkdir -p root/usr root/etc root/dev root/proc root/data root/tls root/tmp root/peers root/backup
       for each in bin sbin lib lib64; do
         if [ -L /$each ]; then cp -P /$each root/; elif [ -d /$each ]; then mkdir root/$each; fi
       done

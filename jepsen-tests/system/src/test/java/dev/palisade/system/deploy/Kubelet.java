@@ -53,7 +53,9 @@ final class Kubelet {
     return folder.resolve("foreign-hosts");
   }
 
-  /** Has a script for each host name, which runs its arguments in that pod. */
+  /**
+   * Has a script for each host name, which runs its arguments in that pod, and the path of its log.
+   */
   Path folder() {
     return folder;
   }
@@ -87,11 +89,12 @@ final class Kubelet {
     Pod pod = byName.get(name);
     if (spec.path("metadata").has("deletionTimestamp")) {
       if (pod != null) {
-        if (pod.runs()) {
+        if (pod.runs() && spec.findValue("preStop") != null) {
           preStops.add(pod.preStop());
         }
         pod.terminate();
         byName.remove(name);
+        ready.remove(name);
         running.remove(pod.hostname());
       }
       api.change("DELETE", path + "?gracePeriodSeconds=0", "");
@@ -111,25 +114,28 @@ final class Kubelet {
 
   /** A pod waits until its claim exists, and until the last pod with its name is gone. */
   private void schedule(String name, JsonNode spec) throws IOException, InterruptedException {
-    String claimName = spec.findValue("claimName").asString();
-    JsonNode claim = api.get(path("persistentvolumeclaims/" + claimName)).path("metadata");
-    if (!claim.has("uid")
-        || claim.has("deletionTimestamp")
-        || running.containsKey(spec.at("/spec/hostname").asString())) {
+    Map<String, Path> volumes = new HashMap<>(Map.of("/etc/hosts", folder.resolve("hosts")));
+    for (JsonNode volume : spec.at("/spec/volumes").findParents("persistentVolumeClaim")) {
+      JsonNode claim =
+          api.get(path("persistentvolumeclaims/" + volume.findValue("claimName").asString()))
+              .path("metadata");
+      if (!claim.has("uid") || claim.has("deletionTimestamp")) {
+        return;
+      }
+      volumes.put(
+          "/" + volume.path("name").asString(),
+          Files.createDirectories(folder.resolve(claim.path("uid").asString())));
+    }
+    if (running.containsKey(spec.at("/spec/hostname").asString())) {
       return;
     }
     api.change(
         "POST",
         path("pods/" + name + "/binding"),
         "{\"metadata\":{\"name\":\"%s\"},\"target\":{\"name\":\"machine\"}}".formatted(name));
-    Path volume = Files.createDirectories(folder.resolve(claim.path("uid").asString()));
     Pod pod =
         new Pod(
-            api,
-            containers,
-            spec,
-            folder.resolve(spec.at("/metadata/uid").asString()),
-            Map.of("/data", volume, "/etc/hosts", folder.resolve("hosts")));
+            api, containers, spec, folder.resolve(spec.at("/metadata/uid").asString()), volumes);
     byName.put(name, pod);
     api.change(
         "PATCH",
@@ -139,6 +145,7 @@ final class Kubelet {
     pod.mountSecret();
     pod.start();
     Files.writeString(folder.resolve(pod.hostname()), "exec " + pod.execLine() + " \"$@\"\n");
+    Files.writeString(folder.resolve(pod.hostname() + ".log"), pod.log().toString());
     running.put(pod.hostname(), pod);
   }
 

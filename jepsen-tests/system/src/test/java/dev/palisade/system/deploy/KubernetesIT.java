@@ -30,10 +30,11 @@ class KubernetesIT {
   private static final String NAMESPACE = "store";
   private static final List<String> HOSTS = List.of("palisade-0", "palisade-1", "palisade-2");
 
-  /** Without a kubelet there is no {@code kubectl exec}. */
-  private static final String EXEC =
+  /** Without a kubelet there is no {@code kubectl exec} or {@code logs}. */
+  static final String EXEC =
       """
       kubectl() {
+        if [ "$1" = logs ]; then cat "$(cat kubelet/$2.log)"; return; fi
         if [ "$1" != exec ]; then command kubectl --cache-dir cache "$@"; return; fi
         pod=${2#replicaset/}; shift 3; sh kubelet/$pod "$@"
       }
@@ -291,7 +292,7 @@ class KubernetesIT {
     }
   }
 
-  private static String commandsUnder(String heading) throws IOException {
+  static String commandsUnder(String heading) throws IOException {
     Path docs = Containers.REPOSITORY.resolve("docs");
     String manual =
         Files.readString(docs.resolve("operate/kubernetes.md"))
@@ -306,7 +307,7 @@ class KubernetesIT {
         Containers.shellIn(folder)
             + "export KUBECONFIG=\"$PWD/kubeconfig\"\n"
             + EXEC
-            + commandsUnder("## Kubernetes").replace("ns=default", "ns=" + NAMESPACE)
+            + commandsUnder("## Without Helm").replace("ns=default", "ns=" + NAMESPACE)
             + script);
   }
 

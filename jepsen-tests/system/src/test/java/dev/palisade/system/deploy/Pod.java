@@ -25,7 +25,7 @@ final class Pod {
   private final JsonNode container;
   private final Path folder;
   private final Map<String, Path> mounts = new TreeMap<>();
-  private JsonNode mountedSecret;
+  private final Map<String, JsonNode> mountedSecrets = new TreeMap<>();
   private List<String> enter = List.of();
   private @Nullable Process process;
 
@@ -39,7 +39,7 @@ final class Pod {
     this.pod = pod;
     this.folder = Files.createDirectories(folder);
     container = pod.at("/spec/containers/0");
-    mountedSecret = pod.path("none");
+
     network = containers.network();
     for (JsonNode mount : container.path("volumeMounts")) {
       assertThat(mount.propertyNames()).isSubsetOf("name", "mountPath", "readOnly");
@@ -113,13 +113,18 @@ final class Pod {
 
   /** Writes a changed secret as the kubelet does: to a new folder, to which one link then leads. */
   void mountSecret() throws IOException, InterruptedException {
-    JsonNode volume = pod.at("/spec/volumes").findParent("secret");
+    for (JsonNode volume : pod.at("/spec/volumes").findParents("secret")) {
+      mountSecret(volume);
+    }
+  }
+
+  private void mountSecret(JsonNode volume) throws IOException, InterruptedException {
     JsonNode source = volume.path("secret");
     JsonNode data = object("secrets", source.path("secretName").asString()).path("data");
-    if (data.equals(mountedSecret)) {
+    if (data.equals(mountedSecrets.put(volume.path("name").asString(), data))) {
       return;
     }
-    mountedSecret = data;
+
     Map<String, String> keysByPath = new TreeMap<>();
     if (source.has("items")) {
       for (JsonNode item : source.path("items")) {

@@ -1,0 +1,39 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "palisade.labels" . }}
+spec:
+  # Gives each pod a name. Nodes must find each other before they are ready.
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "palisade.labels" . }}
+  ports:
+    - {name: peers, port: 7001}
+    - {name: clients, port: 7002}
+    - {name: admin, port: 7003}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "palisade.labels" . }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ include "palisade.labels" . }}
+---
+# Only an empty node needs these to be current, so a change restarts no pod.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "palisade.labels" . }}
+data:
+  PALISADE_RESTORE_FROM: {{ quote .Values.backup.restoreFrom }}
+  PALISADE_ENDPOINTS: {{ include "palisade.endpoints" . }}
+  PALISADE_MEMBERS: >-
+    {{- range $i := until (int .Values.replicas) }}
+    {{- $host := printf "%s-%d.%s" $.Release.Name $i (include "palisade.domain" $) }}
+    {{ $.Release.Name }}-{{ $i }}={{ $host }}:7001,{{ $host }}:7002;
+    {{- end }}
