@@ -43,6 +43,10 @@ public final class LostDisks {
   private final Rng rng;
   private final Charter charter;
   private final boolean hasArchive;
+
+  /** Whether only one machine at a time lacks its voter, so that most replacements can proceed. */
+  private final boolean isOneAtATime;
+
   private final List<Machine> machines = new ArrayList<>();
   private final List<EmptyProcess> twins = new ArrayList<>();
   private final TreeSet<NodeId> taken = new TreeSet<>();
@@ -54,6 +58,7 @@ public final class LostDisks {
     this.world = world;
     rng = Rng.of(world.seed(), "lost disks");
     hasArchive = rng.chance(0.5);
+    isOneAtATime = rng.chance(0.6);
     world.nodes().forEach(node -> node.install(FeatureLevel.newest()));
     TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
     for (NodeId id : world.membership().voters()) {
@@ -120,7 +125,7 @@ public final class LostDisks {
     if (world.leader() instanceof SimNode leader && !leader.id().equals(member)) {
       world.network().cut(member, leader.id());
     }
-    EmptyProcess twin = machine.startEmpty(this::take);
+    EmptyProcess twin = machine.startEmpty(true);
     world.scheduler().runUntil(world.scheduler().nowNanos() + 5 * SECOND);
     twin.end();
     world.network().mendAll();
@@ -133,12 +138,19 @@ public final class LostDisks {
 
   private void act() {
     Machine machine = rng.pick(machines.subList(hasArchive ? 0 : 1, machines.size()));
+    if (isOneAtATime) {
+      machine =
+          machines.stream()
+              .filter(each -> applied().voters().stream().noneMatch(each::holds))
+              .findFirst()
+              .orElse(machine);
+    }
     int kind = rng.below(10);
     if (kind < 2 || ++emptyStarts > MOST_EMPTY_STARTS) {
       machine.insert(rng.pick(machine.disks));
     } else if (kind < 4) {
-      twins.add(machine.startEmpty(this::take));
-    } else if (kind < 5) {
+      twins.add(machine.startEmpty(true));
+    } else if (kind < 5 && !isOneAtATime) {
       machines.stream().skip(hasArchive ? 0 : 1).forEach(Machine::wipe);
     } else {
       machine.wipe();
@@ -180,7 +192,7 @@ public final class LostDisks {
 
     void wipe() {
       stop("gets an empty disk");
-      empty = startEmpty(this::run);
+      empty = startEmpty(false);
     }
 
     void insert(SimNode old) {
@@ -214,7 +226,7 @@ public final class LostDisks {
       }
     }
 
-    EmptyProcess startEmpty(Consumer<Identity> start) {
+    EmptyProcess startEmpty(boolean isTwin) {
       Newcomer newcomer =
           Newcomer.founding(new PeerState.Founding(charter, founder), false, rng.next(), _ -> {})
               .replacesLostMembers(
@@ -222,17 +234,24 @@ public final class LostDisks {
                   hasArchive
                       ? new ArchiveCheck(() -> List.of("archive"), "")
                       : ArchiveCheck.none());
-      return new EmptyProcess(world, rng, newcomer, this::ask, start);
+      return new EmptyProcess(
+          world,
+          rng,
+          newcomer,
+          (peer, applicant, answer) -> ask(isTwin, peer, applicant, answer),
+          isTwin ? LostDisks.this::take : this::run);
     }
 
-    /** An empty process has the links of the machine's newest disk. */
-    private void ask(String peer, @Nullable Applicant applicant, Consumer<PeerState> answer) {
+    /** An empty process has the links of the machine's newest disk; a twin reaches all. */
+    private void ask(
+        boolean isTwin, String peer, @Nullable Applicant applicant, Consumer<PeerState> answer) {
       Machine other =
           machines.stream()
               .filter(each -> each.address.peer().equals(peer))
               .findFirst()
               .orElseThrow();
-      boolean connects = world.network().connects(disks.getLast().id(), other.disks.getLast().id());
+      boolean connects =
+          isTwin || world.network().connects(disks.getLast().id(), other.disks.getLast().id());
       if (connects && other.empty != null) {
         answer.accept(other.empty.state());
       } else if (connects && other.disk instanceof SimNode node && node.isRunning()) {
