@@ -142,6 +142,9 @@ public final class ChaosCommand extends ParentCommand {
     if (flags.backup()) {
       servers.enableBackup();
     }
+    if (flags.replacesLost()) {
+      servers.replaceLostMembers();
+    }
     return servers;
   }
 

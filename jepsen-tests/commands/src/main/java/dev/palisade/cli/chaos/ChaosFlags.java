@@ -113,6 +113,12 @@ final class ChaosFlags {
   private boolean backup;
 
   @Option(
+      names = "--replace-lost-members",
+      description =
+          "Run the nodes with names and that setting, so the fault 'replace' only wipes a disk.")
+  private boolean replacesLost;
+
+  @Option(
       names = "--check-growth",
       description =
           "Check that the memory, threads and open files of the nodes do not grow. Needs more"
@@ -184,6 +190,9 @@ final class ChaosFlags {
     if (backup) {
       requireOnePalisadeCluster("--backup", named);
     }
+    if (replacesLost) {
+      requireOnePalisadeCluster("--replace-lost-members", named);
+    }
     if (checkGrowth) {
       requireOnePalisadeCluster("--check-growth", named);
     }
@@ -216,6 +225,10 @@ final class ChaosFlags {
 
   boolean secure() {
     return secure;
+  }
+
+  boolean replacesLost() {
+    return replacesLost;
   }
 
   boolean backup() {
@@ -284,6 +297,9 @@ final class ChaosFlags {
     }
     if (backup) {
       words.add("--backup");
+    }
+    if (replacesLost) {
+      words.add("--replace-lost-members");
     }
     if (checkGrowth) {
       words.add("--check-growth");

@@ -12,6 +12,7 @@ import java.util.List;
  * @param commit its commit index
  * @param applied the highest log index applied to its state
  * @param failures the failures that it observes in the cluster
+ * @param chosenId its id if the cluster has chosen that; otherwise 0
  */
 public record NodeView(
     boolean reachable,
@@ -20,7 +21,8 @@ public record NodeView(
     int leader,
     long commit,
     long applied,
-    List<Failure> failures) {
+    List<Failure> failures,
+    int chosenId) {
   /**
    * A failure that the nodes observe.
    *
@@ -30,6 +32,18 @@ public record NodeView(
   public record Failure(int node, String what) {}
 
   private static final NodeView UNREACHABLE = new NodeView(false, "", 0, 0, 0, 0);
+
+  /** The view of a node whose id follows from its number. */
+  public NodeView(
+      boolean reachable,
+      String role,
+      long term,
+      int leader,
+      long commit,
+      long applied,
+      List<Failure> failures) {
+    this(reachable, role, term, leader, commit, applied, failures, 0);
+  }
 
   /** The view of a node that observes no failures. */
   public NodeView(

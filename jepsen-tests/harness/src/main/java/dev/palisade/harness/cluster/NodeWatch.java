@@ -101,6 +101,9 @@ public final class NodeWatch implements AutoCloseable {
     line.put("applied", view.applied());
     OptionalLong resident = Resource.RESIDENT_KIB.measure(cluster, node);
     line.put("rssKib", resident.isPresent() ? resident.getAsLong() : null);
+    if (view.chosenId() > 0) {
+      line.put("id", (long) view.chosenId());
+    }
     if (!view.failures().isEmpty()) {
       line.put(
           "failures",

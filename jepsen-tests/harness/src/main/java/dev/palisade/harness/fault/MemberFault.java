@@ -75,9 +75,9 @@ record MemberFault(
   private static Injection replace(Cluster cluster, Members members, RandomGenerator rng) {
     int node = Victims.one(cluster, rng);
     members.replace(node);
-    int member = cluster.plan(node).member();
+
     return Injected.nodes(
-        "n%d replaced, now with id %d".formatted(node, member), List.of(node), () -> {});
+        "n%d replaced, now with a new id".formatted(node), List.of(node), () -> {});
   }
 
   private static Injection transfer(Cluster cluster, Members members, RandomGenerator rng) {

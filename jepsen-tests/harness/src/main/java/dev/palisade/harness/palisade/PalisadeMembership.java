@@ -33,14 +33,20 @@ final class PalisadeMembership implements Membership {
 
   @Override
   public Optional<Map<Integer, Boolean>> members(NodePlan leader) {
+    return settledStatus(leader)
+        .map(
+            status -> {
+              Map<Integer, Boolean> members = new TreeMap<>();
+              status.members().forEach(member -> members.put(member.node(), member.voter()));
+              return members;
+            });
+  }
+
+  /** Empty unless the node leads, and no joint configuration can still end either way. */
+  Optional<NodeStatus> settledStatus(NodePlan leader) {
     try {
-      NodeStatus status = calls.apply(leader).status(leader.client().toString());
-      if (!status.leads() || status.joint()) {
-        return Optional.empty(); // A joint configuration can still end either way.
-      }
-      Map<Integer, Boolean> members = new TreeMap<>();
-      status.members().forEach(member -> members.put(member.node(), member.voter()));
-      return Optional.of(members);
+      return Optional.of(calls.apply(leader).status(leader.client().toString()))
+          .filter(status -> status.leads() && !status.joint());
     } catch (PalisadeException unanswered) {
       return Optional.empty();
     }
@@ -64,7 +70,7 @@ final class PalisadeMembership implements Membership {
     change(leader, MembershipChange.none().remove(member));
   }
 
-  private void change(NodePlan leader, MembershipChange change) {
+  void change(NodePlan leader, MembershipChange change) {
     try {
       calls.apply(leader).changeMembership(leader.client().toString(), change);
     } catch (PalisadeException notNow) {
@@ -74,8 +80,12 @@ final class PalisadeMembership implements Membership {
 
   @Override
   public Optional<String> transfer(NodePlan leader, NodePlan to) {
+    return transfer(leader, to.member());
+  }
+
+  Optional<String> transfer(NodePlan leader, int to) {
     try {
-      calls.apply(leader).transferLeadership(leader.client().toString(), to.member());
+      calls.apply(leader).transferLeadership(leader.client().toString(), to);
       return Optional.empty();
     } catch (PalisadeException notNow) {
       return Optional.of(String.valueOf(notNow.getMessage()));

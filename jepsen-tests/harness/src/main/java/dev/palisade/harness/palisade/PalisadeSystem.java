@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of Palisade servers. Thread-safe; close it after the cluster. */
 public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
@@ -39,6 +40,10 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private final UnaryOperator<PalisadeClientBuilder> observing;
   private volatile boolean hasTls;
   private volatile boolean hasBackup;
+
+  /** Null unless the nodes have names. */
+  private volatile @Nullable ChosenIds chosen;
+
   private final Map<Duration, PalisadeClient> observers = new LinkedHashMap<>();
 
   /**
@@ -79,6 +84,11 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
     hasBackup = true;
   }
 
+  /** Gives the nodes names, and lets the cluster replace lost ones. Call it before it starts. */
+  public void replaceLostMembers() {
+    chosen = new ChosenIds();
+  }
+
   @Override
   public String name() {
     return "palisade";
@@ -92,12 +102,19 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   @Override
   public List<String> command(NodePlan node, List<NodePlan> all) {
     List<String> line = new ArrayList<>(server);
-    line.add("--node-id=" + node.member());
-    line.add("--cluster-id=" + clusterId);
+    String name = null;
+    if (chosen instanceof ChosenIds ids) {
+      ids.planned(all);
+      name = ChosenIds.nameOf(node);
+      line.addAll(List.of("--name=" + name, "--replace-lost-members=true"));
+    } else {
+      line.add("--node-id=" + node.member());
+      line.add("--cluster-id=" + clusterId);
+    }
     line.add("--data=" + data(node));
     line.add("--members=" + members(all));
     if (hasTls) {
-      line.add("--tls=" + new RunCertificates(node).ofNode(node, clusterId));
+      line.add("--tls=" + new RunCertificates(node).issue(node, name, clusterId));
     } else if (!node.client().toString().startsWith("127.")) {
       line.add("--insecure=true"); // In a network namespace of this run.
     }
@@ -106,10 +123,10 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
       line.add("--backup-to=" + archive.target());
       line.add("--backup-key-file=" + archive.keyFile());
     }
-    if (node.generation() > 0) {
+    if (node.generation() > 0 && name == null) {
       line.add("--join=true");
     }
-    settings.forEach((name, value) -> line.add("--" + name + "=" + value));
+    settings.forEach((key, value) -> line.add("--" + key + "=" + value));
     return line;
   }
 
@@ -180,9 +197,15 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
    * Identical for all nodes: member addresses are stored in the log and in snapshots, from which
    * each node learns what to dial.
    */
-  private static String members(List<NodePlan> all) {
+  private String members(List<NodePlan> all) {
     return all.stream()
-        .map(node -> node.member() + "=" + node.peerBind() + "," + node.client())
+        .map(
+            node ->
+                (chosen == null ? String.valueOf(node.member()) : ChosenIds.nameOf(node))
+                    + "="
+                    + node.peerBind()
+                    + ","
+                    + node.client())
         .collect(Collectors.joining(";"));
   }
 
@@ -220,31 +243,40 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private NodeView observe(NodePlan node, Duration timeout) {
     try {
       NodeStatus status = observer(node, timeout).status(node.client().toString());
-      if (status.clusterId() != clusterId) {
+      if (chosen instanceof ChosenIds ids ? !ids.learn(status) : status.clusterId() != clusterId) {
         return NodeView.unreachable(); // A node of another run has taken the port.
       }
       return new NodeView(
           true,
           status.role().toUpperCase(Locale.ROOT).replace('-', '_'),
           status.term(),
-          NodePlan.numberOf(status.leader()),
+          numberOf(status.leader()),
           status.commitIndex(),
           status.appliedIndex(),
           status.observed().failures().stream()
               .map(
                   failure ->
                       new NodeView.Failure(
-                          NodePlan.numberOf(failure.node()), failure.sentence().split(":", 2)[0]))
-              .toList());
+                          numberOf(failure.node()), failure.sentence().split(":", 2)[0]))
+              .toList(),
+          chosen == null ? 0 : status.node());
     } catch (PalisadeException unanswered) {
       return NodeView.unreachable();
     }
   }
 
+  private int numberOf(int id) {
+    return chosen instanceof ChosenIds ids ? ids.numberOf(id) : NodePlan.numberOf(id);
+  }
+
   @Override
   public Optional<Membership> membership() {
+    PalisadeMembership byIds =
+        new PalisadeMembership(node -> observer(node, LOOK).nodes(), PalisadeSystem::data);
     return Optional.of(
-        new PalisadeMembership(node -> observer(node, LOOK).nodes(), PalisadeSystem::data));
+        chosen instanceof ChosenIds ids
+            ? new NamedMembership(byIds, ids, hasTls ? "https" : "http")
+            : byIds);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The CA of one run, in {@code certs} beside the directories of its nodes. */
 public final class RunCertificates {
@@ -22,7 +23,13 @@ public final class RunCertificates {
 
   /** Issues a node's certificate at its first start. The first node also creates the CA. */
   public Path ofNode(NodePlan node, long clusterId, String... furtherHosts) {
-    Path own = folder.nodeFolder(node.member());
+    return issue(node, null, clusterId, furtherHosts);
+  }
+
+  /** The same with a name in place of the id, unless that is null. */
+  Path issue(NodePlan node, @Nullable String name, long clusterId, String... furtherHosts) {
+    Path byId = folder.nodeFolder(node.member());
+    Path own = name == null ? byId : byId.resolveSibling("node-" + name);
     try {
       if (!folder.exists()) {
         folder.create(clusterId);
@@ -33,7 +40,9 @@ public final class RunCertificates {
                   Stream.of(node.client().host(), node.peerBind().host()), Stream.of(furtherHosts))
               .distinct()
               .toList();
-      return folder.has(own) ? own : folder.issueNode(node.member(), hosts);
+      return folder.has(own)
+          ? own
+          : name == null ? folder.issueNode(node.member(), hosts) : folder.issueMember(name, hosts);
     } catch (IOException e) {
       throw new ClusterException("could not issue " + own + ": " + e.getMessage(), e);
     }

@@ -17,6 +17,8 @@ final class NodeObservations {
 
   private final Map<Integer, List<NodeObservation>> byNode = new TreeMap<>();
 
+  private final Map<Integer, Integer> numbersById = new TreeMap<>();
+
   private NodeObservations() {}
 
   static NodeObservations read(Path file) throws IOException {
@@ -27,6 +29,9 @@ final class NodeObservations {
 
   private void accept(JsonFields line) {
     int node = (int) line.number("node", 0);
+    if (line.has("id")) {
+      numbersById.put((int) line.number("id", 0), node);
+    }
     byNode
         .computeIfAbsent(node, unseen -> new ArrayList<>())
         .add(
@@ -35,6 +40,11 @@ final class NodeObservations {
                 line.text("life", ""),
                 line.text("role", ""),
                 line.number("term", 0)));
+  }
+
+  /** The number of a node that clients name by an id which the cluster may have chosen. */
+  int numberOf(int id) {
+    return numbersById.getOrDefault(id, id);
   }
 
   /** Numbers of all observed nodes. */

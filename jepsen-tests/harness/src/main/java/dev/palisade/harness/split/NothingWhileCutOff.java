@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Checks that a node cut off from a majority acknowledges no operation invoked after the cut was
@@ -27,7 +28,9 @@ final class NothingWhileCutOff {
    *
    * @param cuts when nodes were cut off from a majority
    */
-  static CheckResult check(History history, List<CutOff> cuts, Judging judging) throws IOException {
+  static CheckResult check(
+      History history, List<CutOff> cuts, Judging judging, IntUnaryOperator numberOfId)
+      throws IOException {
     List<Acknowledged> all = Acknowledged.in(history);
     List<String> findings = new ArrayList<>();
     List<Acknowledged> evidence = new ArrayList<>();
@@ -41,7 +44,7 @@ final class NothingWhileCutOff {
         if (each.completed() >= span.end()) {
           continue;
         }
-        if (each.node() == cut.node()) {
+        if (numberOfId.applyAsInt(each.node()) == cut.node()) {
           findings.add(finding(cut, each));
           evidence.add(each);
         } else {

@@ -37,7 +37,7 @@ public final class SplitBrain {
     LongCuts longCuts = new LongCuts(disturbances, observations);
     return List.of(
         OneNodePerTerm.check(history, judging),
-        NothingWhileCutOff.check(history, withoutMajority, judging),
+        NothingWhileCutOff.check(history, withoutMajority, judging, observations::numberOf),
         LeaderWithoutQuorum.check(withoutMajority, longCuts),
         IsolatedNodeCheck.check(connectivity.hearingNobody(), longCuts));
   }

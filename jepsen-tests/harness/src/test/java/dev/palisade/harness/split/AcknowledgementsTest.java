@@ -57,7 +57,7 @@ class AcknowledgementsTest {
 
   private CheckResult cutOff(RunRecord run) throws IOException {
     return NothingWhileCutOff.check(
-        history(), run.connectivity(folder, 3).withoutMajority(), judging());
+        history(), run.connectivity(folder, 3).withoutMajority(), judging(), id -> id);
   }
 
   @Test
