@@ -44,6 +44,9 @@ final class LinkWatch {
   /** How many beats were sent in this run, at most 64. */
   private int expected;
 
+  /** When its first beat came, or is due. A new member cannot acknowledge before it runs. */
+  private long beganNanos;
+
   private long usualTransitNanos;
   private long usualRoundTripNanos;
   private long roundTripNanos;
@@ -55,6 +58,7 @@ final class LinkWatch {
    */
   LinkWatch(NodeId peer, double phiThreshold, long beatNanos, long firstNanos) {
     this.peer = peer;
+    beganNanos = firstNanos;
     phi = new PhiAccrual(phiThreshold, beatNanos);
     phi.expect(firstNanos);
   }
@@ -66,6 +70,9 @@ final class LinkWatch {
    * @param isOwnFault whether this process stood still just before, so that the times mean nothing
    */
   void arrived(Beat beat, Moment at, long ownRun, boolean isOwnFault) {
+    if (expected == 0) {
+      beganNanos = at.nanos();
+    }
     boolean isFirst = expected == 0 || beat.run() != run;
     if (isFirst) {
       run = beat.run();
@@ -192,6 +199,10 @@ final class LinkWatch {
         1_000 * Long.bitCount(late & -1L >>> (Long.SIZE - BEATS)) / BEATS,
         roundTripNanos / 1_000,
         clock.clock(),
-        requests.next(requested));
+        requests.next(
+            new Sample.Peer(
+                requested.replication(),
+                Math.clamp(nowNanos - beganNanos, 0, Math.max(0, requested.unacknowledgedNanos())),
+                requested.errors())));
   }
 }
