@@ -103,7 +103,8 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     return transport.isEarly(peer) ? EarlyPeer.refusalOf(peer) : certified.defectOf(hello);
   }
 
-  private void tellOfRefusal(Hello hello, String defect) {
+  /** Returns what the caller is told. */
+  private String refuse(Hello hello, String defect) {
     if (hello.getClusterId() != identity.clusterId()) {
       if (Endpoint.defectOf(hello.getAddress()) == null) {
         listener.calledByOtherCluster(hello.getAddress(), certified.isVerifiedStranger(hello));
@@ -111,9 +112,10 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     } else if (hello.getTo() > 0
         && hello.getTo() != identity.self().value()
         && transport.isPredecessor(new NodeId(hello.getTo()))) {
-      return;
+      return "%s has the address of n%d now".formatted(identity.self(), hello.getTo());
     }
     refused.note(times -> LOG.warn("refusing a peer: {} ({} so far)", defect, times));
+    return defect;
   }
 
   /** One stream of a peer. gRPC uses one thread at a time for it. */
@@ -220,8 +222,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     private void greet(PeerFrame first) {
       String defect = first.hasHello() ? defectOf(first.getHello()) : identity.defectOf(first);
       if (defect != null) {
-        tellOfRefusal(first.getHello(), defect);
-        close(Status.FAILED_PRECONDITION.withDescription(defect));
+        close(Status.FAILED_PRECONDITION.withDescription(refuse(first.getHello(), defect)));
         return;
       }
       NodeId peer = new NodeId(first.getHello().getFrom());

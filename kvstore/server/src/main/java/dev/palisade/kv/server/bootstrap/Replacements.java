@@ -88,6 +88,14 @@ final class Replacements {
                       ? "votes"
                       : now.isMember(loss.successor()) ? "is a learner" : "has left"));
     }
+    succession
+        .applicants()
+        .forEach(
+            name ->
+                news.put(
+                    name,
+                    "an empty node asks for the place of '%s', and its log says what it waits for"
+                        .formatted(name)));
     return news.isEmpty()
         ? Optional.empty()
         : Optional.of(new HealthCheck("members", true, String.join("; ", news.values())));

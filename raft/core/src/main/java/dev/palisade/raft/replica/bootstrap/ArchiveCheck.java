@@ -62,7 +62,7 @@ public final class ArchiveCheck {
     try {
       archives = target.archives();
     } catch (IOException e) {
-      return "all founders are empty, and backup-to does not answer: %s. Correct that, or start all nodes without backup-to for an empty cluster"
+      return "all founders are empty, and backup-to does not answer: %s. Correct that, or start all nodes without backup-to and restore-from for an empty cluster"
           .formatted(e.getMessage());
     }
     if (archives.isEmpty()) {
@@ -73,7 +73,7 @@ public final class ArchiveCheck {
     }
     return archives.getLast().equals(chosen)
         ? null
-        : "all founders are empty, but backup-to holds an archive. To restore the newest one, start all nodes with restore-from=%s. For an empty cluster, give them another backup-to"
+        : "all founders are empty, but backup-to holds an archive. To restore the newest one, start all nodes with restore-from=%s. For an empty cluster, give them another backup-to, and no restore-from"
             .formatted(archives.getLast());
   }
 }

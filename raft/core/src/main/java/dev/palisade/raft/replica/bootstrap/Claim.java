@@ -111,7 +111,7 @@ final class Claim {
             .map(MemberAddress::peer)
             .toList();
     if (2 * empty.size() >= members.voters().size()) {
-      return "the voters at %s are empty, so no majority has its data. If their data still exists, mount it. Otherwise stop all nodes, and either restore a backup, or run 'palisade recover --force-new-cluster' on the node with the newest log and add the others to it. Both can lose writes"
+      return "the voters at %s are empty, so no majority has its data. If their data still exists, mount it. Otherwise stop all nodes, and restore a backup, or recover the node with the newest log: run 'palisade recover --force-new-cluster --data OLD --to NEW --node-id 1 --cluster-id NUMBER --members 1=PEER,CLIENT' with its two addresses and an unused number, put NEW in the place of OLD, start all nodes, and add the others with 'palisade member add --voter URL'. Both ways can lose writes"
           .formatted(empty);
     }
     if (members.addresses().values().stream().noneMatch(own::fits)) {

@@ -60,6 +60,10 @@ public final class Newcomer {
   private final boolean needsAll;
   private final TreeSet<String> peers = new TreeSet<>();
   private final TreeMap<String, PeerState> answers = new TreeMap<>();
+
+  /** Also has the failures that {@link #answered} keeps out of the answers. */
+  private final TreeMap<String, PeerState> latest = new TreeMap<>();
+
   private final TreeMap<String, Long> calledAtNanos = new TreeMap<>();
 
   /** Null unless the cluster replaces lost members. */
@@ -133,6 +137,7 @@ public final class Newcomer {
 
   /** A question to one of the {@link #peers} has ended. */
   public void answered(String peer, PeerState state) {
+    latest.put(peer, state);
     if (state instanceof Silent
         && answers.get(peer) instanceof Running last
         && knowsThisAddress(last)) {
@@ -193,7 +198,7 @@ public final class Newcomer {
     } else if (majoritySinceNanos != null && backup.obstacle() instanceof String why) {
       all.add(why);
     }
-    answers.forEach(
+    latest.forEach(
         (peer, state) -> {
           String obstacle = obstacleOf(state);
           if (obstacle != null && (!claims || !isNode(state))) {
@@ -203,6 +208,12 @@ public final class Newcomer {
     if (agreement != null && listens() && wasDialled && peers.isEmpty()) {
       all.add(
           "an unknown program connects to the port for peers; if this node was a member of its cluster, stop the node before it founds an empty one");
+    }
+    if (claim != null
+        && !claims
+        && (agreement == null || answers.containsValue(new Preparing(false)))) {
+      all.add(
+          "no member with data answers. If all are empty, start them without join=true and initial-cluster-state=existing, so that they can restore or found their cluster");
     }
     if (agreement == null && peers.isEmpty()) {
       all.add("initial-cluster-state is 'existing', but initial-cluster names no other member");

@@ -93,6 +93,11 @@ public final class Succession {
     return new TreeMap<>(grants);
   }
 
+  /** The names of the nodes that apply now. */
+  public List<String> applicants() {
+    return applications.values().stream().map(each -> each.applicant().name()).toList();
+  }
+
   public LossHistory history() {
     return history;
   }

@@ -232,6 +232,17 @@ class NewcomerTest {
         .contains("[m1:2380, m2:2380] are empty", "palisade recover");
   }
 
+  @Test
+  void anApplicantNamesAPeerThatRefusesItLater() {
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+    Running peer = new Running(7, EMPTY, THREE, List.of(N1, N2));
+    decide(node, peer, peer);
+
+    decide(node, new PeerState.Silent("wrong certificate", true), peer);
+
+    assertThat(node.obstacles()).contains("m2:2380 does not answer: wrong certificate");
+  }
+
   private static Newcomer replacing(Founding vote) {
     return Newcomer.founding(vote, false, 1, _ -> {})
         .replacesLostMembers(new Applicant(5, address(1)), ArchiveCheck.none());
