@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,15 +63,18 @@ public final class MemberCommand extends ParentCommand {
   void add(
       @Parameters(
               paramLabel = "ID=PEER,CLIENT",
-              arity = "1..*",
+              index = "0",
               description =
                   "An id that was never used, and HOST:PORT for peers and for clients. For a node with a name, only its peer URL; start it afterwards.")
-          List<String> nodes,
+          String node,
+      @Parameters(index = "1..*", paramLabel = "MORE", description = "Further nodes.")
+          @Nullable List<String> more,
       @Option(
               names = "--voter",
               description = "With peer URLs: the leader promotes each node when it has caught up.")
           boolean asVoters)
       throws InterruptedException {
+    List<String> nodes = all(node, more);
     if (asVoters && !nodes.stream().allMatch(MemberCommand::isUrl)) {
       throw new CommandFailed(
           ExitCode.USAGE,
@@ -113,17 +117,23 @@ public final class MemberCommand extends ParentCommand {
       name = "remove",
       description = "Remove a member permanently. The node then stops by itself.")
   void remove(
-      @Parameters(paramLabel = "NODE", arity = "1..*", description = "Id or name of each member.")
-          List<String> nodes,
+      @Parameters(paramLabel = "NODE", index = "0", description = "Id or name of the member.")
+          String first,
+      @Parameters(index = "1..*", paramLabel = "MORE", description = "Further members.")
+          @Nullable List<String> more,
       @Mixin Force force)
       throws InterruptedException {
     MembershipChange change = MembershipChange.none();
-    for (String node : nodes) {
+    for (String node : all(first, more)) {
       for (int id : idsOf(node)) {
         change = change.remove(id);
       }
     }
     change(force.apply(change));
+  }
+
+  private static List<String> all(String first, @Nullable List<String> more) {
+    return Stream.concat(Stream.of(first), Stream.ofNullable(more).flatMap(List::stream)).toList();
   }
 
   /** While a member is replaced, two ids have its name. */
