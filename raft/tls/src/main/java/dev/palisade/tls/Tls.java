@@ -225,6 +225,11 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  /** To a node whose certificate has no name, the URI of a named node means nothing. */
+  private boolean counts(CertificateName name) {
+    return !name.isOfMember() || member().isPresent();
+  }
+
   /** Named members draw their cluster's id, so their certificates keep the number of their CA. */
   private long certified(long clusterId) {
     return member().map(CertificateName::clusterId).orElse(clusterId);
@@ -373,7 +378,7 @@ public final class Tls implements AutoCloseable {
           rules.acceptsAsEtcd()
               ? CertificateName.ifClaimed(certificate)
               : CertificateName.of(certificate);
-      if (name.isPresent() && name.get().clusterId() != certified(clusterId)) {
+      if (name.filter(this::counts).isPresent() && name.get().clusterId() != certified(clusterId)) {
         throw new CertificateException(
             name.get() + " belongs to another cluster than this one, " + certified(clusterId));
       }
@@ -385,6 +390,7 @@ public final class Tls implements AutoCloseable {
     rules.peers().check(certificate);
     CertificateName name =
         CertificateName.of(certificate)
+            .filter(this::counts)
             .orElseThrow(
                 () ->
                     new CertificateException("it has no name spiffe://CLUSTER/node/ID of a node"));

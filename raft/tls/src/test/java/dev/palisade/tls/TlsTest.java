@@ -58,7 +58,16 @@ class TlsTest {
     assertRefused(a.toNode(99, () -> new ExpectedPeer(5, "c", "db1.example")), b, "expected");
     assertRefused(a.toNode(99, () -> new ExpectedPeer(5, null, "db1.example")), b, "expected");
     assertRefused(a.toNode(99, () -> new ExpectedPeer(5, "", "db2.example")), b, "expected");
-    assertRefused(client.toNode(CLUSTER, () -> new ExpectedPeer(5, "b", "")), b, "is not a node");
+    assertRefused(client.toServers(), b, "is not a node");
+  }
+
+  @Test
+  void aNodeWithAnIdTakesACertificateWithANameForAnOrdinaryOne() throws Exception {
+    Tls named = Tls.open(certificates.issueMember("a", HOSTS));
+
+    assertRefused(named.toNode(CLUSTER, 2), two.acceptingNodes(CLUSTER), "it has no name");
+    assertThat(Handshake.run(named.toNode(CLUSTER, 2), two.acceptingClients(99)).isValid())
+        .isTrue();
   }
 
   @Test

@@ -32,7 +32,7 @@ public final class ShownCertificate {
       Certificate[] chain = session.getPeerCertificates();
       if (chain.length > 0 && chain[0] instanceof X509Certificate own) {
         Optional<CertificateName> name = CertificateName.ifClaimed(own);
-        if (name.isPresent()) {
+        if (name.isPresent() && (!name.get().isOfMember() || isAtNamedNode(session))) {
           boolean isNode = name.get().kind() == CertificateName.Kind.NODE;
           return new Proof.Certificate((isNode ? Policy.NODES : "") + name.get().name());
         }
@@ -44,5 +44,12 @@ public final class ShownCertificate {
     } catch (SSLPeerUnverifiedException | CertificateException none) {
       return Proof.NOTHING;
     }
+  }
+
+  /** At any other node, the URI of a named node is that of an ordinary client. */
+  private static boolean isAtNamedNode(SSLSession session) throws CertificateException {
+    return session.getLocalCertificates() instanceof Certificate[] chain
+        && chain[0] instanceof X509Certificate own
+        && CertificateName.ifClaimed(own).filter(CertificateName::isOfMember).isPresent();
   }
 }
