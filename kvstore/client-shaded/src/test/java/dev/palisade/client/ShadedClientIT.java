@@ -2,6 +2,7 @@ package dev.palisade.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.palisade.test.Palisade;
 import dev.palisade.test.TestCluster;
@@ -61,7 +62,10 @@ class ShadedClientIT {
       assertThat(later.poll(Duration.ofSeconds(30))).isPresent();
     }
     idle.request(0);
-    idle.expectError(IllegalArgumentException.class);
+    // The TCK looks only once, after its interval for polling, whatever its timeout is.
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(tck::dropAsyncError, IllegalArgumentException.class::isInstance);
     tck.verifyNoAsyncErrorsNoDelay();
   }
 
