@@ -92,4 +92,10 @@ size_server() {
   [ "$more" -ge 384 ] || return 0
   # Each trim walks through the holes in the cache of the database, and stops its readers.
   memory="$memory -XX:TrimNativeHeapInterval=60000"
+  # Huge pages make memory cheaper to reach, above all in a virtual machine, but some 20 MiB more
+  # are resident. That is a good trade where the operator has set this much aside for the node.
+  if [ -n "${PALISADE_MEMORY:-}" ] &&
+    grep -qs '\[madvise\]' "${2:-}/sys/kernel/mm/transparent_hugepage/enabled"; then
+    memory="$memory -XX:+UseTransparentHugePages"
+  fi
 }

@@ -81,6 +81,19 @@ class ServerMemoryTest {
   }
 
   @Test
+  void onlyALargeSizeThatTheOperatorChoseTakesHugePages() throws IOException {
+    String hugePages = "-XX:+UseTransparentHugePages";
+    String offer = "sys/kernel/mm/transparent_hugepage/enabled";
+    write(offer, "always [madvise] never");
+    assertThat(sized("1g")).contains(hugePages);
+    assertThat(sized("1023m")).doesNotContain(hugePages);
+    assertThat(flags(1, Map.of())).doesNotContain(hugePages);
+
+    write(offer, "always madvise [never]");
+    assertThat(sized("1g")).doesNotContain(hugePages);
+  }
+
+  @Test
   void aBadSizeIsNamedAndStaysText() {
     assertThatThrownBy(() -> sized("$(echo 2)g"))
         .hasMessage("PALISADE_MEMORY is '$(echo 2)g'; expected a size such as 1500m or 2g");
