@@ -73,7 +73,7 @@ class StartedAsEtcdIT {
   private List<String> wrapper = List.of();
 
   StartedAsEtcdIT() throws IOException {
-    ports = FreePorts.choose(4, new Random());
+    ports = FreePorts.choose(8, new Random());
     channel =
         NettyChannelBuilder.forTarget(clients(1)).usePlaintext().proxyDetector(_ -> null).build();
   }
@@ -159,6 +159,50 @@ class StartedAsEtcdIT {
   }
 
   @Test
+  @Tag("slow")
+  @Timeout(900)
+  void aMemberThatStartsEmptyIsReplacedAndItsCloneWaits() throws Exception {
+    Service first = replaceable(flags(1));
+    replaceable(flags(2));
+    Service third = replaceable(flags(3));
+    first.awaitNotice(SERVES);
+    third.awaitNotice(SERVES);
+    palisade(3, "put", "greeting", "hello");
+
+    for (int loss = 1; loss <= 3; loss++) {
+      long formerId = idOf("m3");
+      third.process().destroyForcibly().onExit().join();
+      Files.move(folder.resolve("m3.etcd"), folder.resolve("lost-" + loss));
+      third = replaceable(flags(3));
+      third.awaitNotice(SERVES);
+      await()
+          .atMost(PATIENCE)
+          .ignoreException(StatusRuntimeException.class)
+          .untilAsserted(
+              () ->
+                  assertThat(members())
+                      .hasSize(3)
+                      .noneMatch(each -> each.getIsLearner() || each.getID() == formerId));
+      assertThat(palisade(3, "get", "greeting")).isEqualTo("hello");
+    }
+    awaitInALog("the member 'm3' has started empty 3 times");
+
+    List<Member> before = members();
+    Map<String, String> clone = flags(3);
+    clone.putAll(
+        Map.of(
+            "data-dir",
+            "clone",
+            "listen-peer-urls",
+            peerUrl(4),
+            "listen-client-urls",
+            "http://" + clients(4)));
+    replaceable(clone);
+    awaitInALog("'m3' still answers");
+    assertThat(members()).isEqualTo(before);
+  }
+
+  @Test
   void aBackgroundJobOfAScriptStopsAtSigint() throws Exception {
     assumeTrue(
         new ProcessBuilder("env", "--default-signal", "true").start().waitFor() == 0,
@@ -209,11 +253,28 @@ class StartedAsEtcdIT {
   }
 
   private String clients(int member) {
-    return "127.0.0.1:" + ports.get(member - 1);
+    return "127.0.0.1:" + ports.get(2 * member - 2);
   }
 
   private String peerUrl(int member) {
-    return "http://127.0.0.1:" + ports.get(member + 1);
+    return "http://127.0.0.1:" + ports.get(2 * member - 1);
+  }
+
+  private void awaitInALog(String text) {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(services)
+                    .anySatisfy(each -> assertThat(each.log()).content().contains(text)));
+  }
+
+  /** Starts one of three founders. */
+  private Service replaceable(Map<String, String> flags) throws IOException {
+    flags.merge("initial-cluster", ",m3=" + peerUrl(3), String::concat);
+    return start(
+        flags.entrySet().stream().map(flag -> "--" + flag).toList(),
+        Map.of("PALISADE_REPLACE_LOST_MEMBERS", "true"));
   }
 
   private Service byFlags(Map<String, String> flags) throws IOException {
