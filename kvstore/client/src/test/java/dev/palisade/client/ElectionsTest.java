@@ -232,19 +232,18 @@ final class ElectionsTest {
         new Diary(heard) {
           @Override
           public void onElected(FenceToken token) {
+            // Not the default handler: Awaitility resets that whenever a test ends a wait.
+            Thread.currentThread()
+                .setUncaughtExceptionHandler(
+                    (thread, thrown) -> reported.add(String.valueOf(thrown.getMessage())));
             throw new IllegalStateException("a defect of the listener");
           }
         };
-    Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, thrown) -> reported.add(String.valueOf(thrown.getMessage())));
     try (Leadership leadership = client.elections().join("job", BRIEF, careless)) {
       until("it is reported", () -> reported.contains("a defect of the listener"));
       assertThat(leadership.isLeader()).isTrue();
       store.endAll();
       until("it hears that it was revoked", () -> heard.contains("revoked ENDED"));
-    } finally {
-      Thread.setDefaultUncaughtExceptionHandler(before);
     }
   }
 
