@@ -176,6 +176,23 @@ class FencedWorkersIT {
     assertThat(client.leases().list()).hasSize(1);
   }
 
+  /** A release races with the first renewal of its turn, so one turn shows nothing. */
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void shortTurnsLogNoFailure(Language language) throws Exception {
+    Worker worker = worker(language);
+
+    for (int turn = 0; turn < 100; turn++) {
+      askForTheLock(worker, "a", LONG_TTL);
+      worker.send("a release");
+      assertThat(worker.token()).isPositive();
+      assertThat(worker.answer()).isEqualTo("ok");
+    }
+
+    assertThat(worker.log()).isEmpty();
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @EnumSource

@@ -70,7 +70,12 @@ final class Worker implements AutoCloseable {
         .pollInterval(Duration.ofMillis(10))
         .until(() -> hasAnswered() || !process.isAlive());
     String answer = process.inputReader(UTF_8).readLine();
-    return answer == null ? "ended: " + Files.readString(errors) : answer;
+    return answer == null ? "ended: " + log() : answer;
+  }
+
+  /** What it has written to standard error. */
+  String log() throws IOException {
+    return Files.readString(errors);
   }
 
   void signal(String name) throws IOException, InterruptedException {
