@@ -13,9 +13,12 @@
   <name>Palisade: the results of all tests</name>
   <properties>
     <module.internal>true</module.internal>
-    <!-- Error Prone uses the inside of javac, for long enough to gain from the optimizing compiler. -->
+    <!-- Error Prone uses the inside of javac, for long enough to gain from the optimizing compiler.
+         Deep inlining and work on loops cost that compiler more time than they save here. -->
     <jvm.flags.tests>
       -XX:+UseParallelGC -Xms1g
+      -XX:InlineSmallCode=1000 -XX:FreqInlineSize=100 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5
+      -XX:LoopUnrollLimit=0 -XX:-LoopUnswitching -XX:-PartialPeelLoop -XX:-SplitIfBlocks
       --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
       --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
       --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
