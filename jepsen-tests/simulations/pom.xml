@@ -31,6 +31,31 @@
     </dependency>
   </dependencies>
   <profiles>
+    <!-- The whole build waits for the server, and leaves a core idle while it builds the command.
+         So these tests begin between the two. -->
+    <profile>
+      <id>all-modules</id>
+      <activation>
+        <property>
+          <name>tests.failLast</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.palisade</groupId>
+          <artifactId>palisade-kvstore-server</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- They then run for long enough to gain from the optimizing compiler. -->
     <profile>
       <id>full</id>
