@@ -67,6 +67,7 @@ public final class Description {
     } finally {
       process.destroy();
     }
+    ChartFacts.values(checkout).write(into.resolve(ChartFacts.VALUES));
   }
 
   /** Spring binds the starter's properties, and is not among the libraries of the command. */

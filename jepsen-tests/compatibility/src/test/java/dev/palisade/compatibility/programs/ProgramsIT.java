@@ -1,7 +1,9 @@
 package dev.palisade.compatibility.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
@@ -68,8 +70,25 @@ class ProgramsIT {
   }
 
   @Test
+  void theChartKeepsTheNamesOfItsObjectsAndClaims(@TempDir Path scratch) throws Exception {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "helm"))),
+        "helm is not on the PATH");
+    Facts today = ChartFacts.objects(TODAY, scratch);
+
+    assertThat(programs("0.4.0").resolve(ChartFacts.OBJECTS)).isNotEmptyFile();
+    for (String release : numberedReleases()) {
+      Path record = programs(release).resolve(ChartFacts.OBJECTS);
+      if (Files.exists(record)) {
+        assertBreaksNothing(release, ChartFacts.OBJECTS, Facts.read(record).breaksIn(today));
+      }
+    }
+  }
+
+  @Test
   void theFirstReleasesHaveRecords() throws IOException {
-    assertThat(releases()).contains("0.1.0", "0.2.0", "0.3.0", BEFORE_THE_PROMISE);
+    assertThat(releases()).contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", BEFORE_THE_PROMISE);
   }
 
   @Test

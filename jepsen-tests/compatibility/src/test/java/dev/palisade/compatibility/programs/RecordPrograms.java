@@ -16,6 +16,10 @@ public final class RecordPrograms {
     Checkout release = new Checkout(Path.of(args[0]).toAbsolutePath());
     Path into = Files.createDirectory(Path.of(args[1]));
     JavaApi.of(release).write(into.resolve("java"));
-    Description.write(release, into, Path.of(args[2]).toAbsolutePath());
+    Path scratch = Path.of(args[2]).toAbsolutePath();
+    Description.write(release, into, scratch);
+    Path objects = into.resolve(ChartFacts.OBJECTS);
+    Files.createDirectory(objects.getParent());
+    ChartFacts.objects(release, scratch).write(objects);
   }
 }
