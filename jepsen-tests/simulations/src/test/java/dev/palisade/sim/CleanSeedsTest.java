@@ -81,6 +81,7 @@ class CleanSeedsTest {
                         "view out of touch",
                         "view too large");
             case HOLDERS -> assertThat(totals.leaseHours()).as("hours of leases").isPositive();
+            case OLD_COPIES -> assertThat(totals.lossesRepaired()).as("repairs").isPositive();
             case MEMBERSHIP, LOST_DISKS ->
                 assertThat(totals.membershipsChanged()).as("changes of members").isPositive();
             default -> {}

@@ -15,6 +15,7 @@ import dev.palisade.sim.fault.GrayFaults;
 import dev.palisade.sim.fault.Hardship;
 import dev.palisade.sim.fault.Installer;
 import dev.palisade.sim.fault.LostDisks;
+import dev.palisade.sim.fault.OldCopies;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.fault.StuckApplier;
@@ -156,6 +157,7 @@ public final class Simulation {
       case GRAY -> new GrayFaults(world, plan.chaosNanos()).begin();
       case STARVED -> Hardship.starve(world);
       case ARCHIVE -> world.archive(new SimArchive(world, plan.chaosNanos()));
+      case OLD_COPIES -> new OldCopies(world, plan.chaosNanos()).begin();
       case ZONES -> Hardship.spread(world);
       default -> {}
     }

@@ -21,7 +21,7 @@ final class SimOptions {
       converter = ProfileName.class,
       description =
           "Which faults occur: calm, network, membership, installer (members come and go by name"
-              + " and URL), lost-disks (the cluster replaces members), disk, clocks, gray (nodes fail"
+              + " and URL), lost-disks (the cluster replaces members), old-copies (folders go back in time), disk, clocks, gray (nodes fail"
               + " partially), storm (more load than the cluster can handle) or everything. Or what"
               + " clients do during the faults: watches (they watch changes), leases (they take"
               + " leases and locks), holders (they keep leases on machines that pause and sleep),"

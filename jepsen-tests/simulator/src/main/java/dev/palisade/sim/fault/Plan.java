@@ -88,7 +88,8 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     boolean stormy = profile.families().contains(Family.NETWORK) && rng.chance(0.5);
     Drill drill =
         switch (profile) {
-          case CALM, SPARES, STARVED, ZONES, ARCHIVE, INSTALLER, LOST_DISKS -> Drill.NONE;
+          case CALM, SPARES, STARVED, ZONES, ARCHIVE, INSTALLER, LOST_DISKS, OLD_COPIES ->
+              Drill.NONE;
           case GRAY -> Drill.PAUSED_OBSERVER;
           default -> drill(seed, rng);
         };

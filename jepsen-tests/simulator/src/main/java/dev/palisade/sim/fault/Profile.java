@@ -62,6 +62,8 @@ public enum Profile {
    * Links and processes, while disks vanish and return, and the cluster replaces its lost members.
    */
   LOST_DISKS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /** All but wrong clocks, while the folders of single nodes go back in time. */
+  OLD_COPIES(EnumSet.complementOf(EnumSet.of(Family.CLOCK))),
   /** Links, processes and disks; then bad conditions last, and a majority must serve. */
   LASTING(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */

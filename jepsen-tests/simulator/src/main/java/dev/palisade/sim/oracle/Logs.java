@@ -110,6 +110,12 @@ public final class Logs {
     durable.put(node, lastDurable);
   }
 
+  /** An older copy has replaced the replica's log, so it cannot keep its promises. */
+  public void wentBack(NodeId node) {
+    promised.remove(node);
+    durable.remove(node);
+  }
+
   /** The last entry that a replica knew to be durable when its process ended. */
   public EntryId lastDurable(NodeId node) {
     return durable.getOrDefault(node, EntryId.ZERO);

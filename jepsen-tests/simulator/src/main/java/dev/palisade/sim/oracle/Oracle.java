@@ -10,6 +10,8 @@ public enum Oracle {
   DURABLE_PROMISES("after a restart a replica knows every vote and entry that it reported"),
   FOUNDING("founders with the same data, members and token form one new cluster, and no others"),
   EMPTY_START("a node that lost its disk takes no part again, and no other node is refused"),
+  OLD_COPY(
+      "a replica serves nothing once a leader has shown that its folder went back, until it has caught up; no other replica doubts its log"),
   EQUAL_STATE("replicas that applied the same entries have the same outcomes and the same hash"),
   STATE_MODEL("outcomes and reads agree with a simple model of the commands"),
   REVISION_ORDER("revisions rise by one with each change and with nothing else"),

@@ -105,7 +105,8 @@ final class ProcessLinks implements Transport {
       case Message.VoteReply(var term, var granted) when granted ->
           oracles.logs().promised(id, term, to);
       case Message.AppendReply(var term, _, _) -> oracles.logs().promised(id, term, null);
-      case Message.Heartbeat(var term, _, var round) -> oracles.rounds().asked(id, to, term, round);
+      case Message.Heartbeat(var term, _, var round, _, _) ->
+          oracles.rounds().asked(id, to, term, round);
       case Message.HeartbeatReply(var term, var round) ->
           oracles.rounds().answered(id, to, term, round);
       default -> {}

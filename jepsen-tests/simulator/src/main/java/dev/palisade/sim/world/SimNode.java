@@ -32,6 +32,7 @@ public final class SimNode {
   private final Delays delays;
   private final Losses losses;
   private final Supervisor supervisor;
+  private final Rollback rollback = new Rollback(this);
 
   /** Whether it was ever started. */
   private boolean joined;
@@ -123,7 +124,10 @@ public final class SimNode {
 
   /** Whether it has lost nothing. */
   public boolean isSound() {
-    return hardware.isSound() && !losses.isQuarantined() && processState() != ProcessState.LOST;
+    return hardware.isSound()
+        && !losses.isQuarantined()
+        && rollback.isOver()
+        && processState() != ProcessState.LOST;
   }
 
   /**
@@ -224,6 +228,7 @@ public final class SimNode {
   public void start() {
     if (joined && !isAway && processState() == ProcessState.DOWN) {
       unnoticed = false;
+      rollback.beforeStart();
       supervisor.start();
     }
   }
@@ -259,6 +264,12 @@ public final class SimNode {
     losePower();
     world.trace().note(id + " gets an older copy of its folder");
     copy.writeTo(hardware);
+    world.oracles().logs().wentBack(id);
+  }
+
+  /** The older copy on which it runs alone among its peers, until it has caught up. */
+  public Rollback rollback() {
+    return rollback;
   }
 
   /** Flips a bit in the log of the running process; a link or the next start will find it. */

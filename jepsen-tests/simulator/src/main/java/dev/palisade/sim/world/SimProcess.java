@@ -4,6 +4,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -154,6 +155,10 @@ final class SimProcess implements ReplicaListener {
     return replica;
   }
 
+  Wal wal() {
+    return wal;
+  }
+
   KvStateMachine machine() {
     return state.machine();
   }
@@ -225,6 +230,7 @@ final class SimProcess implements ReplicaListener {
     received.forEach(from -> world.oracles().contacts().heard(from, node.id(), now));
     received.clear();
     replica.runOnce();
+    node.rollback().turnEnded(this);
     if (clockSuspect
         || replica.clock().aheadMillis() <= world.server().maxClockOffsetMillis() + 1) {
       setTimer();
@@ -249,6 +255,7 @@ final class SimProcess implements ReplicaListener {
     writerDue = false;
     long syncNanos = node.hardware().longSyncNanos();
     replica.logWriter().runOnce(syncNanos == 0 ? Runnable::run : afterSync::add);
+    node.rollback().wrote(this);
     if (!afterSync.isEmpty()) {
       node.run(this, syncNanos, this::syncEnded);
     }
@@ -435,6 +442,14 @@ final class SimProcess implements ReplicaListener {
   @Override
   public void lossRepaired() {
     node.lossRepaired();
+  }
+
+  @Override
+  public void flagChanged(LogFlag flag, boolean isRaised) {
+    world.trace().note(node.id() + (isRaised ? " raises " : " lowers ") + flag);
+    if (isRaised && (flag == LogFlag.DIVERGED || !node.rollback().hasHappened())) {
+      throw new Violation(Oracle.OLD_COPY, node.id() + " raises " + flag + " without a reason");
+    }
   }
 
   @Override

@@ -402,6 +402,9 @@ public final class World {
                       if (!receiver.roster().admits(from, folder, message)) {
                         return;
                       }
+                      if (!node(to).rollback().admits(receiver, message)) {
+                        return;
+                      }
                       receiver.replica().receive(from, message, entries);
                       receiver.received(from);
                       if (causality != null && stamp != null) {

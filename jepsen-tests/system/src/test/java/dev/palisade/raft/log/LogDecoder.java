@@ -41,7 +41,8 @@ public final class LogDecoder implements Decoder {
   private static final int AS_IT_IS = 4;
 
   private static final int SEGMENT = 0;
-  private static final List<String> OTHERS = List.of("MEMBERS.0", "MEMBERS.1", InstallFile.NAME);
+  private static final List<String> OTHERS =
+      List.of("MEMBERS.0", "MEMBERS.1", EntryIdFile.INSTALLING.name());
 
   private static final int HEADER_BYTES = 112;
   private static final int COPY_AT = 2_048;

@@ -90,6 +90,10 @@ final class Candidate implements Role {
   public Role answered(NodeId from, Message.Answer answer) {
     Invariant.check(
         !from.equals(state.self()), () -> from + " grants its own vote only once it is durable");
+    if (answer instanceof Message.ConditionalVote vote && !vote.isPreVote()) {
+      ballot.countConditional(from);
+      return next();
+    }
     if (!(answer instanceof Message.VoteReply(_, var yes))) {
       return this; // This message is for an earlier role.
     }

@@ -3,16 +3,18 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a replica asks its caller to do, in this order. One step gives at most one each of {@link
- * RoleChanged}, {@link CreateNoOp}, {@link CreateMembership} or {@link AcceptProposal}, and {@link
- * Persist}, in this order and before all others. So the log has already received the entries that a
- * {@link Send} or an {@link Apply} of the same step names.
+ * RoleChanged}, {@link FlagsChanged}, {@link CreateNoOp}, {@link CreateMembership} or {@link
+ * AcceptProposal}, and {@link Persist}, in this order and before all others. So the log has already
+ * received the entries that a {@link Send} or an {@link Apply} of the same step names.
  */
 public sealed interface Effect {
   /**
@@ -40,6 +42,9 @@ public sealed interface Effect {
    */
   record Persist(long sequence, @Nullable HardState hardState, EntryIds entries)
       implements Effect {}
+
+  /** The log has these flags; the {@link Persist} of the same step must write them first. */
+  record FlagsChanged(Set<LogFlag> flags) implements Effect {}
 
   /** Send this message. It may be lost, duplicated or reordered. */
   record Send(NodeId to, Message message) implements Effect {}

@@ -1,5 +1,6 @@
 package dev.palisade.raft.core;
 
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -57,6 +58,9 @@ public sealed interface Event {
 
   /** No input, but {@link RaftCore#nextDeadlineNanos} has passed. */
   record TimePassed() implements Event {}
+
+  /** A leader has sent this entry, and it or the one before it has other content in this log. */
+  record Contradicted(NodeId from, EntryId entry) implements Event {}
 
   /**
    * A hint that the process of this replica has ended: every connection to and from it was closed,

@@ -3,6 +3,7 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class Follower implements Role {
   private final ReplicaState state;
   private final @Nullable NodeId leader;
   private final StuckLeader stuck;
+  private final OutdatedLog outdated;
   private long heardNanos;
   private long deadlineNanos;
 
@@ -61,6 +63,7 @@ final class Follower implements Role {
     this.state = state;
     this.leader = leader;
     stuck = new StuckLeader(state);
+    outdated = new OutdatedLog(state);
     heardNanos = state.nowNanos();
     announcedNanos = state.nowNanos();
     deadlineNanos = state.drawElectionDeadlineNanos();
@@ -146,6 +149,11 @@ final class Follower implements Role {
         : this;
   }
 
+  /** Call this before {@link #hear}, and before anything else answers the leader. */
+  void examine(Message.FromLeader message) {
+    outdated.examine(message);
+  }
+
   /** A message of this follower's current leader. */
   Role hear(Message.FromLeader message) {
     heardNanos = state.nowNanos();
@@ -153,18 +161,25 @@ final class Follower implements Role {
     isLeaderGone = false;
     hasWaitedAgain = false;
     state.blocksCandidate(false);
+    if (outdated.awaitsConfirmation()) {
+      if (message instanceof Message.Heartbeat heartbeat) {
+        reply(outdated.request(heartbeat.round()));
+      }
+      return this;
+    }
     return switch (message) {
       case Message.Append append -> {
         announced(append.commitIndex());
         append(append);
         yield this;
       }
-      case Message.Heartbeat(_, var commitIndex, var round) -> {
-        heartbeat(commitIndex);
+      case Message.Heartbeat heartbeat -> {
+        heartbeat(heartbeat);
         if (state.nowNanos() - announcedNanos > ONLY_HEARTBEATS_NANOS) {
-          announcedIndex = commitIndex; // Nothing is missing here, whatever was said before.
+          // Nothing is missing here, whatever was said before.
+          announcedIndex = heartbeat.commitIndex();
         }
-        reply(new Message.HeartbeatReply(state.term(), round));
+        reply(new Message.HeartbeatReply(state.term(), heartbeat.round()));
         yield this;
       }
       case Message.InstallSnapshot(_, var snapshot) -> {
@@ -177,6 +192,7 @@ final class Follower implements Role {
         yield this;
       }
       case Message.TimeoutNow _ -> campaignAtOnce();
+      case Message.Confirmed _ -> this;
     };
   }
 
@@ -191,7 +207,7 @@ final class Follower implements Role {
       awaitsOwnVote = false;
       deadlineNanos += state.votesSyncedNanos() - heardNanos;
     }
-    if (owesReply && state.durability().isHardStateDurable()) {
+    if (owesReply && state.durability().isHardStateDurable() && !outdated.awaitsConfirmation()) {
       acknowledge();
     }
     return this;
@@ -218,10 +234,11 @@ final class Follower implements Role {
       return;
     }
     long conflict = firstConflict(entries);
-    if (conflict <= Math.min(verifiedIndex, state.log().lastIndex())) {
+    long fixedIndex = Math.max(verifiedIndex, state.knownCommitIndex());
+    if (conflict <= Math.min(fixedIndex, state.log().lastIndex())) {
       // The log up to there is committed, or comes from this leader.
       String why = "the leader sent another entry at index %d, but this log is verified up to %d";
-      refuse(why.formatted(conflict, verifiedIndex));
+      refuse(why.formatted(conflict, fixedIndex));
       return;
     }
     take(entries, conflict);
@@ -257,7 +274,9 @@ final class Follower implements Role {
     verifiedIndex = Math.max(verifiedIndex, toIndex);
     state.commitTo(Math.min(commitIndex, verifiedIndex));
     owesReply = true;
-    if (state.durability().isHardStateDurable() && durableOfVerified() == verifiedIndex) {
+    if (state.durability().isHardStateDurable()
+        && durableOfVerified() == verifiedIndex
+        && !outdated.awaitsConfirmation()) {
       acknowledge(); // No pending write will trigger the answer.
     }
   }
@@ -304,6 +323,7 @@ final class Follower implements Role {
     owesReply = durable < verifiedIndex;
     acknowledgedIndex = durable;
     reply(new Message.AppendReply(state.term(), durable, state.isPatient()));
+    outdated.reached(durable, announcedIndex);
   }
 
   private long durableOfVerified() {
@@ -320,21 +340,29 @@ final class Follower implements Role {
     return log.idAt(Math.max(index, log.baseIndex()));
   }
 
-  private void heartbeat(long commitIndex) {
+  private void heartbeat(Message.Heartbeat heartbeat) {
+    long commitIndex = heartbeat.commitIndex();
     if (state.lostUpTo() != null) {
       tellLoss(commitIndex);
       state.commitTo(Math.min(commitIndex, verifiedIndex));
       return;
     }
-    Invariant.check(
-        commitIndex <= state.durability().durableIndex(),
-        "a heartbeat that relies on more than is durable here must be refused: commit index %d,"
-            + " durable index %d",
-        commitIndex,
-        state.durability().durableIndex());
-    state.trustAgain();
-    verifiedIndex = Math.max(verifiedIndex, commitIndex);
-    state.commitTo(commitIndex);
+    if (outdated.reliesOnMissing(heartbeat)) {
+      if (state.durability().isHardStateDurable()) {
+        reply(new Message.Lost(state.term(), state.log().idAt(state.commitIndex())));
+      }
+      return;
+    }
+    // An older copy of this log may have other entries at the acknowledged indexes.
+    EntryId acknowledged = heartbeat.acknowledged();
+    if (state.log().last().term() == state.term()
+        || (acknowledged != null && state.log().holds(acknowledged))) {
+      verifiedIndex = Math.max(verifiedIndex, commitIndex);
+    }
+    if (!state.has(LogFlag.DIVERGED)) {
+      state.commitTo(Math.min(commitIndex, verifiedIndex));
+      outdated.reached(durableOfVerified(), announcedIndex);
+    }
   }
 
   /** Tells the leader if it relies on an entry that this replica lost. */
@@ -345,6 +373,9 @@ final class Follower implements Role {
   }
 
   private Role campaignAtOnce() {
+    if (state.has(LogFlag.OUTDATED)) {
+      return this; // Its own vote would not count.
+    }
     return state.mayCampaign() ? Candidate.begin(state, Candidate.Cause.TRANSFER) : this;
   }
 

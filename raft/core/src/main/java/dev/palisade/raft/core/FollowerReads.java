@@ -75,7 +75,7 @@ final class FollowerReads {
   }
 
   /** No answer is to be expected; the callers may ask again. */
-  private void refuseAll() {
+  void refuseAll() {
     asking.addAll(waiting);
     asking.forEach(readId -> state.emit(new Effect.RefuseRead(readId, Effect.Refusal.NOT_LEADER)));
     asking.clear();

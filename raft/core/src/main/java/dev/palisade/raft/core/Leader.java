@@ -3,6 +3,7 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.NodeId;
@@ -25,6 +26,7 @@ final class Leader implements Role {
   private final ReadRounds reads;
   private final MembershipChanges changes;
   private final SlowDisk disk;
+  private final OutdatedPeers outdated;
   private final long firstIndexOfTerm;
   private String whyItEnded = "another node began a later term";
   private @Nullable LeadershipTransfer transfer;
@@ -40,6 +42,7 @@ final class Leader implements Role {
     reads = new ReadRounds(state);
     changes = new MembershipChanges(state, peers);
     disk = new SlowDisk(state, peers);
+    outdated = new OutdatedPeers(state, peers);
     firstIndexOfTerm = state.log().lastIndex() + 1;
     heartbeatDueNanos = state.nowNanos() + state.config().timeouts().heartbeatNanos();
     changes.feedMembers(firstIndexOfTerm);
@@ -59,6 +62,8 @@ final class Leader implements Role {
     leader.excusedUntilNanos =
         state.nowNanos() + timeout + Math.min(votesNanos, MOST_TIMEOUTS_OF_GRACE * timeout);
     state.recogniseLeader(state.self());
+    state.lower(LogFlag.OUTDATED); // The voters have checked its log against theirs.
+    state.lower(LogFlag.DIVERGED);
     EntryId noOp = new EntryId(leader.firstIndexOfTerm, state.term());
     state.emit(new Effect.CreateNoOp(noOp));
     leader.append(new int[] {state.config().firstStoredBytes()});
@@ -155,7 +160,9 @@ final class Leader implements Role {
     if (peer == null) {
       return this;
     }
-    peer.heard();
+    if (!outdated.waitsInVain(from, answer)) {
+      peer.heard();
+    }
     switch (answer) {
       case Message.AppendReply(_, var durableIndex, var isPatient) -> {
         peer.acknowledged(durableIndex, isPatient);
@@ -172,6 +179,11 @@ final class Leader implements Role {
         peer.lost(last);
         peer.feed();
       }
+      case Message.Outdated request -> {
+        peer.lost(request.last());
+        outdated.asked(from, request, round);
+        peer.feed();
+      }
       case Message.HeartbeatReply reply -> {
         peer.answered(reply);
         changes.heardOf(peer);
@@ -179,7 +191,10 @@ final class Leader implements Role {
         askForReads();
         continueTransfer(from);
       }
-      case Message.VoteReply _, Message.PreVoteReply _, Message.Removed _ -> {} // Late.
+      case Message.VoteReply _,
+          Message.PreVoteReply _,
+          Message.ConditionalVote _,
+          Message.Removed _ -> {} // Late.
     }
     return this;
   }

@@ -3,6 +3,7 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.Snapshot;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages between replicas. Every message carries its sender's term, except that a {@link
@@ -39,6 +40,13 @@ public sealed interface Message {
   record VoteReply(long term, boolean granted) implements Answer {}
 
   /**
+   * A yes from a replica with an {@link OutdatedLog}; it counts only if all voters agree.
+   *
+   * @param term the candidate's own, also for a pre-vote
+   */
+  record ConditionalVote(long term, boolean isPreVote) implements Answer {}
+
+  /**
    * Entries that follow {@code base}. The message names them; the link adds their stored bytes.
    *
    * @param entries may be empty, to probe
@@ -72,8 +80,18 @@ public sealed interface Message {
    *
    * @param commitIndex limited to the entries known to match at the receiver
    * @param round of ReadIndex, rising within a leader's term, never reused
+   * @param acknowledged the last entry that the receiver has acknowledged to this leader; with term
+   *     0 if the leader's log starts after it. Null from a leader of release 0.4.0 or older
+   * @param committed the leader's last committed entry; {@link EntryId#ZERO} from such a leader
    */
-  record Heartbeat(long term, long commitIndex, long round) implements FromLeader {}
+  record Heartbeat(
+      long term, long commitIndex, long round, @Nullable EntryId acknowledged, EntryId committed)
+      implements FromLeader {
+    /** As an older leader sends it. */
+    public Heartbeat(long term, long commitIndex, long round) {
+      this(term, commitIndex, round, null, EntryId.ZERO);
+    }
+  }
 
   /** Answer to a {@link Heartbeat} with its round. */
   record HeartbeatReply(long term, long round) implements Answer {}
@@ -102,6 +120,18 @@ public sealed interface Message {
    * It repeats this as long as the leader's messages show that the leader does not know.
    */
   record Lost(long term, EntryId last) implements Answer {}
+
+  /**
+   * Answer to a {@link Heartbeat}: the receiver has an {@link OutdatedLog}, and waits for {@link
+   * Confirmed}. It confirms no leader itself.
+   *
+   * @param last the entry up to which its log is right
+   * @param nonce random
+   */
+  record Outdated(long term, EntryId last, long nonce, long round) implements Answer {}
+
+  /** Other voters have confirmed my term since your {@link Outdated}; my log ends at this index. */
+  record Confirmed(long term, long nonce, long lastIndex) implements FromLeader {}
 
   /**
    * Answer to a {@link PreVote} of a replica that is no longer a member.

@@ -44,10 +44,10 @@ final class MessageCheck {
       return defect;
     }
     return switch (message) {
-      case Message.PreVote(var term, var last) -> ofCandidate(term, last);
-      case Message.Vote(var term, var last, _) -> ofCandidate(term, last);
+      case Message.PreVote(var term, var last) -> ofCandidate(from, term, last);
+      case Message.Vote(var term, var last, _) -> ofCandidate(from, term, last);
       case Message.ReadIndexRequest _ -> null;
-      case Message.FromLeader order -> ofLeader(from, order);
+      case Message.FromLeader order -> ofLeader(from, order, role);
       case Message.Answer answer -> ofAnswer(answer, role);
     };
   }
@@ -67,8 +67,17 @@ final class MessageCheck {
               isNumber(term) && isNumber(durableIndex);
           case Message.AppendRefused(var term, var base, var hint) ->
               isNumber(term) && isId(base) && isId(hint);
-          case Message.Heartbeat(var term, var commitIndex, var round) ->
-              isNumber(term) && isNumber(commitIndex) && isNumber(round);
+          case Message.Heartbeat(var term, var commitIndex, var round, var last, var committed) ->
+              isNumber(term)
+                  && isNumber(commitIndex)
+                  && isNumber(round)
+                  && (last == null || isId(last))
+                  && isId(committed);
+          case Message.Outdated(var term, var last, var nonce, var round) ->
+              isNumber(term) && isId(last) && isNumber(nonce) && isNumber(round);
+          case Message.Confirmed(var term, var nonce, var lastIndex) ->
+              isNumber(term) && isNumber(nonce) && isNumber(lastIndex);
+          case Message.ConditionalVote(var term, _) -> isNumber(term);
           case Message.HeartbeatReply(var term, var round) -> isNumber(term) && isNumber(round);
           case Message.ReadIndexRequest(var term, var id, var asOfHlc) ->
               isNumber(term) && isNumber(id) && asOfHlc >= 0;
@@ -120,17 +129,28 @@ final class MessageCheck {
 
   // Contradictions within the message, or with what this replica knows.
 
-  private static @Nullable String ofCandidate(long term, EntryId last) {
+  private @Nullable String ofCandidate(NodeId from, long term, EntryId last) {
     return last.term() > term
         ? "a candidate of term " + term + " says that its log ends with entry " + last
-        : null;
+        : state.divergence().defectOfCandidate(from);
   }
 
-  private @Nullable String ofLeader(NodeId from, Message.FromLeader order) {
+  private @Nullable String ofLeader(NodeId from, Message.FromLeader order, Role role) {
+    String defect = ofOrder(order);
+    if (defect == null) {
+      defect = state.divergence().defectOf(from, order, role);
+    }
+    if (defect != null) {
+      return defect;
+    }
     NodeId leader = order.term() == state.term() ? state.leaderOfTerm() : null;
     if (leader != null && !leader.equals(from)) {
       return "term " + order.term() + " is led by " + leader;
     }
+    return order instanceof Message.Append append ? ofOwnBase(append) : null;
+  }
+
+  private @Nullable String ofOrder(Message.FromLeader order) {
     return switch (order) {
       case Message.Append append -> ofEntries(append);
       case Message.Heartbeat heartbeat -> ofClaim(heartbeat);
@@ -138,7 +158,7 @@ final class MessageCheck {
           snapshot.lastIncluded().term() > term
               ? "a leader of term " + term + " offers a snapshot at " + snapshot.lastIncluded()
               : null;
-      case Message.ReadIndexReply _, Message.TimeoutNow _ -> null;
+      case Message.ReadIndexReply _, Message.TimeoutNow _, Message.Confirmed _ -> null;
     };
   }
 
@@ -159,9 +179,15 @@ final class MessageCheck {
     if (before > append.term()) {
       return "a leader of term " + append.term() + " has an entry of term " + before;
     }
+    return null;
+  }
+
+  /** The entry before this log is committed, and no log compares it. */
+  private @Nullable String ofOwnBase(Message.Append append) {
+    EntryIds entries = append.entries();
     EntryId ownBase = state.log().idAt(state.log().baseIndex());
     boolean holdsOwnBase =
-        base.index() < ownBase.index() && entries.toExclusive() > ownBase.index();
+        append.base().index() < ownBase.index() && entries.toExclusive() > ownBase.index();
     if (holdsOwnBase && entries.termAt(ownBase.index()) != ownBase.term()) {
       return "the entry at index "
           + ownBase.index()
@@ -173,18 +199,15 @@ final class MessageCheck {
     return null;
   }
 
-  /** A leader announces commits only as far as this replica has told it that its log is durable. */
-  private @Nullable String ofClaim(Message.Heartbeat heartbeat) {
-    long durable = state.durability().durableIndex();
-    boolean isStale = heartbeat.term() < state.term();
-    if (isStale || state.lostUpTo() != null || heartbeat.commitIndex() <= durable) {
-      return null;
-    }
-    state.doubt(new EntryId(heartbeat.commitIndex(), heartbeat.term()));
-    return ("the leader relies on entries up to %d on this node, but its log is durable only up to"
-            + " %d; if its disk was replaced, remove this node from the cluster and add it"
-            + " under a new id")
-        .formatted(heartbeat.commitIndex(), durable);
+  /** A leader announces commits only as far as this replica has acknowledged its entries. */
+  private static @Nullable String ofClaim(Message.Heartbeat heartbeat) {
+    EntryId acknowledged = heartbeat.acknowledged();
+    boolean fits =
+        acknowledged == null
+            || (heartbeat.commitIndex() <= acknowledged.index()
+                && heartbeat.commitIndex() <= heartbeat.committed().index()
+                && Math.max(acknowledged.term(), heartbeat.committed().term()) <= heartbeat.term());
+    return fits ? null : "the numbers of a heartbeat contradict each other: " + heartbeat;
   }
 
   private @Nullable String ofAnswer(Message.Answer answer, Role role) {
@@ -205,12 +228,20 @@ final class MessageCheck {
                   + base
                   + " the hint was "
                   + hint;
-      case Message.HeartbeatReply(_, var round) ->
-          round > leader.round()
-              ? "the sender answers round %d, but the last round is %d"
-                  .formatted(round, leader.round())
-              : null;
-      case Message.Lost _, Message.Removed _, Message.PreVoteReply _, Message.VoteReply _ -> null;
+      case Message.HeartbeatReply(_, var round) -> ofRound(round, leader);
+      case Message.Outdated outdated -> ofRound(outdated.round(), leader);
+      case Message.Lost _,
+          Message.Removed _,
+          Message.PreVoteReply _,
+          Message.VoteReply _,
+          Message.ConditionalVote _ ->
+          null;
     };
+  }
+
+  private static @Nullable String ofRound(long round, Leader leader) {
+    return round > leader.round()
+        ? "the sender answers round %d, but the last round is %d".formatted(round, leader.round())
+        : null;
   }
 }

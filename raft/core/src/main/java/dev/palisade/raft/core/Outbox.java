@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The effects of one step, in the order that {@link Effect} promises. */
 final class Outbox {
   private Effect.@Nullable RoleChanged roleChanged;
+  private Effect.@Nullable FlagsChanged flags;
   private @Nullable Effect origin;
   private Effect.@Nullable Persist persist;
   private List<Effect> others = new ArrayList<>();
@@ -15,6 +16,7 @@ final class Outbox {
   void add(Effect effect) {
     switch (effect) {
       case Effect.RoleChanged changed -> roleChanged = changed;
+      case Effect.FlagsChanged changed -> flags = changed;
       case Effect.CreateNoOp _, Effect.CreateMembership _, Effect.AcceptProposal _ -> {
         Invariant.check(origin == null, "a step's entries have one origin");
         origin = effect;
@@ -44,8 +46,8 @@ final class Outbox {
   List<Effect> drain() {
     List<Effect> effects = others;
     if (roleChanged != null || origin != null || persist != null) {
-      effects = new ArrayList<>(others.size() + 3);
-      for (Effect first : new @Nullable Effect[] {roleChanged, origin, persist}) {
+      effects = new ArrayList<>(others.size() + 4);
+      for (Effect first : new @Nullable Effect[] {roleChanged, flags, origin, persist}) {
         if (first != null) {
           effects.add(first);
         }
@@ -53,6 +55,7 @@ final class Outbox {
       effects.addAll(others);
     }
     roleChanged = null;
+    flags = null;
     origin = null;
     persist = null;
     others = new ArrayList<>();

@@ -251,7 +251,11 @@ final class Peer {
     if (leftAt > 0 && toldRound == 0 && commitIndex >= leftAt) {
       toldRound = round;
     }
-    state.send(node, new Message.Heartbeat(state.term(), commitIndex, round));
+    LogIndex log = state.log();
+    EntryId acknowledged = match() < log.baseIndex() ? new EntryId(match(), 0) : log.idAt(match());
+    EntryId committed = log.idAt(state.commitIndex());
+    state.send(
+        node, new Message.Heartbeat(state.term(), commitIndex, round, acknowledged, committed));
   }
 
   /** Sends a heartbeat, and checks whether messages were lost. */

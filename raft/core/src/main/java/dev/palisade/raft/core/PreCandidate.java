@@ -70,6 +70,10 @@ final class PreCandidate implements Role {
     if (undecided != null && undecided.answered(from, answer) instanceof Leader leader) {
       return leader;
     }
+    if (answer instanceof Message.ConditionalVote vote && vote.isPreVote()) {
+      ballot.countConditional(from);
+      return next();
+    }
     if (!(answer instanceof Message.PreVoteReply(var term, var yes))) {
       return this; // This message is for an earlier role in the same term.
     }

@@ -46,6 +46,12 @@ final class Quorum {
     return result == VoteResult.WON || outgoing == VoteResult.LOST ? outgoing : result;
   }
 
+  /** Whether this holds for every voter, in a joint configuration also for the old ones. */
+  static boolean isUnanimous(Membership membership, Predicate<NodeId> agrees) {
+    return membership.voters().stream().allMatch(agrees)
+        && membership.outgoing().stream().allMatch(agrees);
+  }
+
   private static long reachedByMajority(List<NodeId> voters, ToLongFunction<NodeId> value) {
     long[] ascending = new long[voters.size()];
     for (int i = 0; i < ascending.length; i++) {

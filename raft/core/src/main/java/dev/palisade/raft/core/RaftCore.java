@@ -64,6 +64,10 @@ import java.util.List;
  *   n3: 9@2 is durable              -> LossRepaired
  * </pre>
  *
+ * <p>A log that was put back from an older copy does not know what it has lost. {@link OutdatedLog}
+ * says what its replica does once a leader shows that. {@link Divergence} keeps the log of a
+ * replica that returns after all others were put back.
+ *
  * <p>Invariants, beyond those of single types:
  *
  * <ul>
@@ -101,7 +105,7 @@ import java.util.List;
  */
 public final class RaftCore {
   /** Rounds count from 1 in each term. */
-  private static final long NO_ROUND = 0;
+  static final long NO_ROUND = 0;
 
   private final ReplicaState state;
   private final Voting voting;
@@ -141,6 +145,9 @@ public final class RaftCore {
     Role before = role;
     role = next(event);
     announceRole(before);
+    if (!state.flags().isEmpty()) {
+      followerReads.refuseAll();
+    }
     Outbox outbox = state.endStep();
     invariants.check(state, role);
     return outbox.drain();
@@ -179,7 +186,8 @@ public final class RaftCore {
         state.log().lastIndex(),
         state.durability().durableIndex(),
         state.lostUpTo(),
-        role instanceof Leader leader ? List.copyOf(leader.peers()) : List.of());
+        role instanceof Leader leader ? List.copyOf(leader.peers()) : List.of(),
+        state.flags());
   }
 
   /** As in {@link #status}, which costs more. */
@@ -208,8 +216,10 @@ public final class RaftCore {
       case Event.FollowerReadRequested(var readId, var asOfHlc) -> {
         if (role instanceof Leader leader) {
           leader.read(readId);
-        } else {
+        } else if (state.flags().isEmpty()) {
           followerReads.add(role.leader(), readId, asOfHlc);
+        } else {
+          state.emit(new Effect.RefuseRead(readId, Effect.Refusal.REPAIRING));
         }
         yield role;
       }
@@ -253,6 +263,8 @@ public final class RaftCore {
         }
         yield role;
       }
+      case Event.Contradicted(var from, var entry) ->
+          inSameRole(() -> state.divergence().foundOtherContent(from, entry, role));
       case Event.TimePassed() -> role.timePassed();
     };
   }
@@ -334,7 +346,10 @@ public final class RaftCore {
         role instanceof Follower current && from.equals(current.leader())
             ? current
             : new Follower(state, from);
-    followerReads.heard(from, order);
+    follower.examine(order);
+    if (state.flags().isEmpty()) { // A request for a read index confirms the leader.
+      followerReads.heard(from, order);
+    }
     return follower.hear(order);
   }
 

@@ -3,7 +3,10 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Snapshot;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     caught up with it; null if nothing is missing
  * @param appliedIndex of the state machine: at least {@code base.index()}, and never beyond the
  *     last entry, since only what is durable in the replica's own log is applied
+ * @param committedIndex an entry of the log that is known to be committed; 0 if there is none
  */
 public record Recovered(
     HardState hardState,
@@ -25,13 +29,15 @@ public record Recovered(
     EntryIds entries,
     @Nullable Snapshot snapshot,
     @Nullable EntryId lostUpTo,
-    long appliedIndex) {
+    long appliedIndex,
+    long committedIndex,
+    Set<LogFlag> flags) {
   public static final Recovered NOTHING =
       new Recovered(HardState.INITIAL, EntryId.ZERO, EntryIds.none(1), 0);
 
   /** Without a snapshot, and with nothing missing. */
   public Recovered(HardState hardState, EntryId base, EntryIds entries, long appliedIndex) {
-    this(hardState, base, entries, null, null, appliedIndex);
+    this(hardState, base, entries, null, null, appliedIndex, 0, EnumSet.noneOf(LogFlag.class));
   }
 
   public Recovered {

@@ -4,12 +4,16 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.SeededRandom;
 import dev.palisade.raft.Snapshot;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The state that a replica has in every role. {@link RaftCore} lists the invariants named here. */
@@ -54,7 +58,13 @@ final class ReplicaState {
   /** The last entry that was lost to damage; null if nothing is missing. */
   private @Nullable EntryId lostUpTo;
 
-  private final ExpectedEntry claim;
+  /** Immutable, since effects and the status share it. */
+  private Set<LogFlag> flags;
+
+  private final Divergence divergence = new Divergence(this);
+
+  /** See {@link Recovered#committedIndex}. */
+  private final long committedAtStart;
 
   private boolean hardStateChanged;
   private @Nullable EntryIds appended;
@@ -72,7 +82,8 @@ final class ReplicaState {
     log = new LogIndex(recovered.base(), recovered.entries());
     durability = new Durability(log.lastIndex());
     random = new SeededRandom(seed);
-    claim = new ExpectedEntry(config.timeouts().electionNanos());
+    flags = recovered.flags();
+    committedAtStart = recovered.committedIndex();
     hardState = recovered.hardState();
     commitIndex = recovered.appliedIndex();
     appliedIndex = commitIndex;
@@ -143,7 +154,7 @@ final class ReplicaState {
         && !awaitsSyncs()
         && !snapshots.isInstalling()
         && lostUpTo == null
-        && claimed() == null
+        && !divergence.forbidsCampaign()
         && (configurations.isVoterSince(commitIndex, self()) || isBlockingLearner());
   }
 
@@ -204,28 +215,24 @@ final class ReplicaState {
 
   /** The last entry that a candidate's log must have to get this replica's vote. */
   EntryId lastForVotes() {
-    EntryId last = lostUpTo == null ? log.last() : lostUpTo;
-    EntryId claimed = claimed();
-    return claimed == null || last.isAtLeastAsUpToDateAs(claimed) ? last : claimed;
+    return lostUpTo == null ? log.last() : lostUpTo;
   }
 
-  /**
-   * A leader expects entries up to this one in this log, but they are missing. Either the leader is
-   * wrong, or this disk is not the one that acknowledged them. Others may rely on them as on those
-   * of {@link #lostUpTo}. This replica assumes so for a while, or until it hears a leader that does
-   * not expect them.
-   */
-  void doubt(EntryId claimed) {
-    claim.made(claimed, nowNanos);
+  Set<LogFlag> flags() {
+    return flags;
   }
 
-  /** A leader sent a message that agrees with this log. */
-  void trustAgain() {
-    claim.withdrawn();
+  boolean has(LogFlag flag) {
+    return flags.contains(flag);
   }
 
-  private @Nullable EntryId claimed() {
-    return claim.entry(nowNanos);
+  Divergence divergence() {
+    return divergence;
+  }
+
+  /** As {@link #commitIndex}, or what an earlier run of this replica knew, if that is more. */
+  long knownCommitIndex() {
+    return Math.max(commitIndex, committedAtStart);
   }
 
   Durability durability() {
@@ -310,6 +317,15 @@ final class ReplicaState {
       diskExcusedUntilNanos =
           Math.min(deadline + nanos, nowNanos + config.timeouts().diskNanos() + extraNanos);
     }
+  }
+
+  /** The flag is durable together with the hard state. */
+  void raise(LogFlag flag) {
+    changeFlag(flag, true);
+  }
+
+  void lower(LogFlag flag) {
+    changeFlag(flag, false);
   }
 
   void adoptTerm(long term) {
@@ -472,6 +488,18 @@ final class ReplicaState {
       // after losing its log, the replica reads it again from the beginning.
       learnOfRemoval(index);
     }
+  }
+
+  private void changeFlag(LogFlag flag, boolean isRaised) {
+    if (has(flag) == isRaised) {
+      return;
+    }
+    EnumSet<LogFlag> changed = EnumSet.allOf(LogFlag.class);
+    changed.removeIf(each -> each == flag ? !isRaised : !has(each));
+    flags = Collections.unmodifiableSet(changed);
+    emit(new Effect.FlagsChanged(flags));
+    hardStateChanged = true;
+    durability.hardStateChanges();
   }
 
   private void changeHardState(long term, @Nullable NodeId vote) {

@@ -1,6 +1,7 @@
 package dev.palisade.raft.core;
 
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,9 @@ final class Snapshots {
       return;
     }
     fetch = null;
+    if (state.has(LogFlag.DIVERGED)) {
+      return;
+    }
     if (role instanceof Follower && isNews(snapshot)) {
       Invariant.check(installing == null, "one snapshot is installed at a time");
       installing = snapshot;

@@ -1,8 +1,11 @@
 package dev.palisade.raft.core;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.NodeId;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +31,34 @@ public record Status(
     long lastIndex,
     long durableIndex,
     @Nullable EntryId lostUpTo,
-    List<Peer> peers) {
+    List<Peer> peers,
+    Set<LogFlag> flags) {
+
+  /** Without flags. */
+  public Status(
+      Effect.RoleName role,
+      long term,
+      @Nullable NodeId leader,
+      long commitIndex,
+      long announcedCommitIndex,
+      long appliedIndex,
+      long lastIndex,
+      long durableIndex,
+      @Nullable EntryId lostUpTo,
+      List<Peer> peers) {
+    this(
+        role,
+        term,
+        leader,
+        commitIndex,
+        announcedCommitIndex,
+        appliedIndex,
+        lastIndex,
+        durableIndex,
+        lostUpTo,
+        peers,
+        EnumSet.noneOf(LogFlag.class));
+  }
 
   /**
    * A follower or learner as its leader sees it.

@@ -1,6 +1,7 @@
 package dev.palisade.raft.core;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,10 @@ final class Voting {
     if (!hearsLeader && state.awaitsSyncs() && (granted || !hasShortSyncs())) {
       return;
     }
+    if (granted && state.has(LogFlag.OUTDATED)) {
+      state.send(candidate, new Message.ConditionalVote(request.term() - 1, true));
+      return;
+    }
     long term = granted ? request.term() : state.term();
     state.send(candidate, new Message.PreVoteReply(term, granted));
   }
@@ -70,7 +75,7 @@ final class Voting {
       return true;
     }
     if (state.durability().isHardStateDurable()) {
-      state.send(candidate, new Message.VoteReply(state.term(), true));
+      state.send(candidate, yes(state.term()));
     }
     return false;
   }
@@ -84,8 +89,14 @@ final class Voting {
       return;
     }
     if (owed.term() == state.term()) {
-      state.send(owed.to(), new Message.VoteReply(owed.term(), true));
+      state.send(owed.to(), yes(owed.term()));
     }
     owed = null;
+  }
+
+  private Message yes(long term) {
+    return state.has(LogFlag.OUTDATED)
+        ? new Message.ConditionalVote(term, false)
+        : new Message.VoteReply(term, true);
   }
 }

@@ -66,6 +66,13 @@ final class LogMemory {
     return table.base();
   }
 
+  /** Null unless the index is that of an entry in the log, or of its base. */
+  synchronized @Nullable EntryId idAt(long index) {
+    return index < table.base().index() || index > table.lastIndex()
+        ? null
+        : new EntryId(index, table.termAt(index));
+  }
+
   synchronized EntryIds entryIds() {
     return table.ids(table.firstIndex(), table.lastIndex() + 1);
   }

@@ -3,11 +3,13 @@ package dev.palisade.raft.log;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.LogSummary;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -101,6 +103,40 @@ public final class Wal implements AutoCloseable {
    */
   public @Nullable EntryId lostUpTo() {
     return memory.lostUpTo();
+  }
+
+  /** The flags, staged or durable. */
+  public Set<LogFlag> flags() {
+    return writer.flags();
+  }
+
+  /** The next {@link #stage} becomes durable only with these flags. Does no I/O. */
+  public void stageFlags(Set<LogFlag> flags) {
+    writer.stageFlags(flags);
+  }
+
+  /** The last entry of {@link #noteCommitted}, also of an earlier run; 0 if the log lacks it. */
+  public long committedIndex() {
+    EntryId noted = writer.committed();
+    return noted != null && holds(noted) ? noted.index() : 0;
+  }
+
+  /**
+   * Records that this durable entry is committed, without a sync. Only the log-writer thread may
+   * call this.
+   *
+   * @throws LogFailedException if the disk failed, now or before: the process must stop
+   */
+  public void noteCommitted(long index) {
+    EntryId entry = memory.idAt(index);
+    if (entry != null && index > committedIndex()) {
+      writer.noteCommitted(entry);
+    }
+  }
+
+  /** Whether the log has an entry at this index, staged ones included, or starts after it. */
+  public boolean reaches(long index) {
+    return index < base().index() || memory.idAt(index) != null;
   }
 
   /** The newest hard state, staged or durable. */

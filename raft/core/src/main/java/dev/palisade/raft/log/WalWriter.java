@@ -3,11 +3,13 @@ package dev.palisade.raft.log;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.log.format.LossRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ final class WalWriter {
   private final SegmentWriter writer;
 
   private final MembersFile members;
+  private final FlagFiles flagFiles;
+  private volatile Set<LogFlag> flags;
+
+  /** What its file says; null without a whole file. */
+  private volatile @Nullable EntryId committed;
 
   private volatile @Nullable IOException failure;
   private volatile boolean closed;
@@ -39,8 +46,11 @@ final class WalWriter {
     this.memory = memory;
     segments = recovered.segments();
     writer = new SegmentWriter(disk, options, segments, recovered.end(), recovered.written());
-    installing = InstallFile.read(disk);
+    installing = EntryIdFile.INSTALLING.read(disk);
     members = MembersFile.open(disk);
+    flagFiles = new FlagFiles(disk);
+    flags = flagFiles.written();
+    committed = EntryIdFile.COMMITTED.read(disk);
     Recovery.Loss loss = recovered.loss();
     if (loss != null) {
       writer.appendLost(loss.lost());
@@ -61,6 +71,34 @@ final class WalWriter {
     return members.latest();
   }
 
+  Set<LogFlag> flags() {
+    return flags;
+  }
+
+  void stageFlags(Set<LogFlag> now) {
+    flags = now;
+  }
+
+  @Nullable EntryId committed() {
+    return committed;
+  }
+
+  void noteCommitted(EntryId entry) {
+    synchronized (writing) {
+      checkUsable();
+      try {
+        if (committed == null) {
+          EntryIdFile.COMMITTED.write(disk, entry);
+        } else {
+          EntryIdFile.COMMITTED.overwrite(disk, entry);
+        }
+        committed = entry;
+      } catch (IOException e) {
+        throw fail(e);
+      }
+    }
+  }
+
   long flush(LongConsumer appended) {
     synchronized (writing) {
       checkUsable();
@@ -70,6 +108,7 @@ final class WalWriter {
       }
       boolean written = false;
       try {
+        flagFiles.write(flags);
         List<long[]> places = write(taken);
         long lastIndex = lastIndexOf(taken);
         appended.accept(lastIndex);
@@ -225,7 +264,7 @@ final class WalWriter {
     synchronized (writing) {
       checkUsable();
       try {
-        InstallFile.write(disk, lastIncluded);
+        EntryIdFile.INSTALLING.write(disk, lastIncluded);
         installing = lastIncluded;
       } catch (IOException e) {
         throw fail(e);
@@ -240,7 +279,7 @@ final class WalWriter {
         return;
       }
       try {
-        InstallFile.remove(disk);
+        EntryIdFile.INSTALLING.remove(disk);
         installing = null;
       } catch (IOException e) {
         throw fail(e);

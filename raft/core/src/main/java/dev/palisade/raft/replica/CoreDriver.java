@@ -4,6 +4,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -29,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +124,7 @@ final class CoreDriver<R> {
     stages =
         new StageTimes(self, time, logWriter.times(), new TracedEntries(self, transport, listener));
     appliedTold = applier.appliedIndex();
+    logWriter.committed(appliedTold);
     status = core.status();
     lostUpTo = status.lostUpTo();
     membership = core.membership();
@@ -138,8 +141,9 @@ final class CoreDriver<R> {
 
   /** Whether this replica still lacks data that it had before its disk was damaged. */
   boolean isRepairing() {
-    return lostUpTo != null
-        && (status.lostUpTo() != null || applier.appliedIndex() < lostUpTo.index());
+    return !status.flags().isEmpty()
+        || (lostUpTo != null
+            && (status.lostUpTo() != null || applier.appliedIndex() < lostUpTo.index()));
   }
 
   /** How long its stages take; any thread may read the figures. */
@@ -163,6 +167,7 @@ final class CoreDriver<R> {
     if (lostUpTo != null) {
       listener.lossDetected(lostUpTo, wal.damage());
     }
+    status.flags().forEach(flag -> listener.flagChanged(flag, true));
     step(new Event.Started());
     status = core.status();
   }
@@ -222,7 +227,9 @@ final class CoreDriver<R> {
   private void handle(Inbox.Input input) {
     switch (input) {
       case Inbox.Input.Incoming(var from, var message, var sent) -> {
-        if (receivedEntries.mayTake(from, message, sent)) {
+        if (receivedEntries.contradictionIn(from, message, sent) instanceof EntryId wrong) {
+          step(new Event.Contradicted(from, wrong));
+        } else {
           entries.received(sent);
           step(new Event.Received(from, message));
           if (message instanceof Message.ReadIndexRequest(_, _, var asOfHlc)) {
@@ -246,6 +253,7 @@ final class CoreDriver<R> {
         Invariant.check(isInstalling, "only a snapshot that was being installed is installed");
         isInstalling = false;
         appliedTold = snapshot.index();
+        logWriter.committed(appliedTold);
         step(new Event.SnapshotInstalled(snapshot));
         listener.snapshotInstalled(snapshot);
       }
@@ -466,8 +474,11 @@ final class CoreDriver<R> {
         }
         transport.send(to, message);
       }
-      case Effect.Apply(var toIndex) ->
-          applying.committed(toIndex, isAwaited(), time.monotonicNanos());
+      case Effect.FlagsChanged(var flags) -> flagsChanged(flags);
+      case Effect.Apply(var toIndex) -> {
+        logWriter.committed(toIndex);
+        applying.committed(toIndex, isAwaited(), time.monotonicNanos());
+      }
       case Effect.AcceptProposal(var firstIndex, var count, var term) -> {
         Invariant.check(
             count == proposedCalls.size(),
@@ -502,6 +513,17 @@ final class CoreDriver<R> {
         isInstalling = true;
         applying.release(true, time.monotonicNanos()); // No older commit may follow the snapshot.
         applier.restore(snapshot);
+      }
+    }
+  }
+
+  private void flagsChanged(Set<LogFlag> flags) {
+    Set<LogFlag> before = wal.flags();
+    wal.stageFlags(flags);
+    status = core.status(); // Local reads must end at once.
+    for (LogFlag flag : LogFlag.values()) {
+      if (flags.contains(flag) != before.contains(flag)) {
+        listener.flagChanged(flag, flags.contains(flag));
       }
     }
   }

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class LogWriter {
   private record Reset(EntryId base, Runnable done) {}
 
+  private static final long NOTE_EVERY_NANOS = 100_000_000;
+  private static final long IDLE_NANOS = 60_000_000_000L;
+
   private final Wal wal;
+  private final TimeSource time;
   private final LongConsumer persisted;
   private final LongConsumer compacted;
   private final Runnable signal;
@@ -30,6 +34,10 @@ public final class LogWriter {
   /** Entries before this index can be dropped. */
   private final AtomicLong dropBefore = new AtomicLong();
 
+  private volatile long committedIndex;
+  private long notedIndex;
+  private long notedNanos;
+
   /**
    * @param persisted gets the highest sequence that is durable
    * @param compacted gets the index of the last entry that the log dropped
@@ -37,6 +45,8 @@ public final class LogWriter {
   LogWriter(
       Wal wal, TimeSource time, LongConsumer persisted, LongConsumer compacted, Runnable signal) {
     this.wal = wal;
+    this.time = time;
+    notedNanos = time.monotonicNanos();
     this.persisted = persisted;
     this.compacted = compacted;
     this.signal = signal;
@@ -85,6 +95,31 @@ public final class LogWriter {
     }
     boolean dropped = drop();
     return sequence > 0 || wanted != null || dropped;
+  }
+
+  /**
+   * Records what is committed, at most ten times a second. Call it after each turn, and at {@link
+   * #nextNoteNanos}; so a commit need not wake this actor.
+   */
+  public void noteCommitted() {
+    long now = time.monotonicNanos();
+    if (now - notedNanos >= NOTE_EVERY_NANOS) {
+      notedNanos = now;
+      notedIndex = committedIndex;
+      wal.noteCommitted(notedIndex);
+    }
+  }
+
+  /** Soon while the log has entries that are not on record as committed; in monotonic time. */
+  public long nextNoteNanos() {
+    return wal.reaches(notedIndex + 1)
+        ? notedNanos + NOTE_EVERY_NANOS
+        : time.monotonicNanos() + IDLE_NANOS;
+  }
+
+  /** This entry is committed, and durable in the log. */
+  void committed(long index) {
+    committedIndex = index;
   }
 
   /** Requests that the log starts after this entry; {@code done} runs once this is durable. */

@@ -8,6 +8,7 @@ import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
 import dev.palisade.raft.replica.spi.ReplicaListener;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the entries of a leader before the core gets them. */
 final class ReceivedEntries {
@@ -22,21 +23,21 @@ final class ReceivedEntries {
   }
 
   /**
-   * Whether the core may get the message. It may not if the sender has other content for the same
-   * entry ids than this replica: then one of the two logs is wrong.
+   * The entry that keeps the message from the core: the sender has other content for the same entry
+   * ids than this replica, so one of the two logs is wrong. Null if the core may get it.
    */
-  boolean mayTake(NodeId from, Message message, EntryBatch sent) {
+  @Nullable EntryId contradictionIn(NodeId from, Message message, EntryBatch sent) {
     if (sent.records().isEmpty()) {
-      return true;
+      return null;
     }
     EntryId wrong =
         message instanceof Message.Append append ? wal.contradicting(append.base(), sent) : null;
     if (wrong != null) {
       listener.contradicted(from, wrong);
-      return false;
+    } else {
+      mergeClock(from, sent);
     }
-    mergeClock(from, sent);
-    return true;
+    return wrong;
   }
 
   /** Merges the newest timestamp; one too far ahead is reported and never blocks replication. */

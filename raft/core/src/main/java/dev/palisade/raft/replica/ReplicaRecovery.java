@@ -131,7 +131,9 @@ final class ReplicaRecovery {
         wal.entryIds(),
         newest,
         wal.lostUpTo(),
-        stateMachine.appliedIndex());
+        stateMachine.appliedIndex(),
+        wal.committedIndex(),
+        wal.flags());
   }
 
   /** The state does not end within the log. */

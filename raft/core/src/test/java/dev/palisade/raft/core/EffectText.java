@@ -27,7 +27,7 @@ final class EffectText {
           "AppendReply durable=" + durableIndex + (isPatient ? " patient" : "");
       case Message.AppendRefused(_, var base, var hint) ->
           "AppendRefused base=" + base + " hint=" + hint;
-      case Message.Heartbeat(_, var commitIndex, var round) ->
+      case Message.Heartbeat(_, var commitIndex, var round, _, _) ->
           "Heartbeat round=" + round + " commit=" + commitIndex;
       case Message.HeartbeatReply(_, var round) -> "HeartbeatReply round=" + round;
       case Message.ReadIndexRequest _ -> "ReadIndexRequest";
@@ -36,6 +36,11 @@ final class EffectText {
       case Message.InstallSnapshot(_, var snapshot) -> "InstallSnapshot " + of(snapshot);
       case Message.Removed(_, var configuration) -> "Removed configuration=" + configuration;
       case Message.Lost(_, var last) -> "Lost last=" + last;
+      case Message.Outdated(_, var last, _, var round) ->
+          "Outdated last=" + last + " round=" + round;
+      case Message.Confirmed(_, _, var lastIndex) -> "Confirmed last=" + lastIndex;
+      case Message.ConditionalVote(_, var isPreVote) ->
+          (isPreVote ? "PreVoteReply" : "VoteReply") + " if all agree";
     };
   }
 
@@ -63,6 +68,7 @@ final class EffectText {
           "change " + outcome.name().toLowerCase(Locale.ROOT) + ": " + detail;
       case Effect.MembershipChanged(var index, var membership) ->
           "config " + of(membership) + " at " + index;
+      case Effect.FlagsChanged(var flags) -> "flags " + flags;
       case Effect.Removed _ -> "removed";
       case Effect.LossRepaired _ -> "loss repaired";
       case Effect.MessageRefused(var from, var why) -> "refuses a message of " + from + ": " + why;
@@ -116,6 +122,7 @@ final class EffectText {
     text.append(" durable=").append(status.durableIndex());
     text.append(" commit=").append(status.commitIndex());
     text.append(" applied=").append(status.appliedIndex());
+    status.flags().forEach(flag -> text.append(' ').append(flag));
     for (Status.Peer peer : status.peers()) {
       text.append(", ").append(peer.node()).append(' ').append(peer.progress());
       text.append(" match=").append(peer.matchIndex()).append(" next=").append(peer.nextIndex());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -18,6 +19,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -105,6 +107,69 @@ class HostileMessagesTest {
     assertThat(cluster.replica(TWO).status().announcedCommitIndex()).isEqualTo(5);
   }
 
+  static Stream<Arguments> falseEvidence() {
+    EntryId missing = new EntryId(9, 1);
+    return Stream.of(
+        Arguments.of(LogFlag.OUTDATED, new Message.Heartbeat(1, 9, 1, missing, missing)),
+        Arguments.of(LogFlag.OUTDATED, new Message.Heartbeat(1, 9, 1)),
+        Arguments.of(
+            LogFlag.DIVERGED, new Message.Heartbeat(2, 0, 1, EntryId.ZERO, new EntryId(3, 2))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("falseEvidence")
+  void aFalseFlagOnAllFollowersEnds(LogFlag flag, Message lie) {
+    Cluster cluster = new Cluster();
+    for (NodeId follower : List.of(TWO, THREE)) {
+      cluster.step(follower, new Event.Received(ONE, lie));
+      assertThat(cluster.replica(follower).status().flags()).containsExactly(flag);
+    }
+
+    for (int i = 0; i < 50; i++) {
+      cluster.pass(20_000_000);
+    }
+    cluster.step(ONE, new Event.Proposed(new int[] {16}));
+
+    for (NodeId each : MEMBERSHIP.members()) {
+      assertThat(cluster.replica(each).status().flags()).isEmpty();
+      assertThat(cluster.replica(each).status().commitIndex()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void replicasThatAllBelieveInAContradictionElectALeaderInTheEnd() {
+    Cluster cluster = new Cluster();
+    cluster.replicas.remove(ONE);
+    Message lie = new Message.Heartbeat(2, 0, 1, EntryId.ZERO, new EntryId(3, 2));
+    cluster.step(TWO, new Event.Received(ONE, lie));
+    cluster.step(THREE, new Event.Received(ONE, lie));
+
+    for (int i = 0; i < 250; i++) {
+      cluster.pass(20_000_000);
+    }
+    assertThat(cluster.replica(TWO).status().term()).as("no election at first").isEqualTo(1);
+    for (int i = 0; i < 2_000; i++) {
+      cluster.pass(20_000_000);
+    }
+
+    for (NodeId each : List.of(TWO, THREE)) {
+      assertThat(cluster.replica(each).status().flags()).isEmpty();
+      assertThat(cluster.replica(each).status().commitIndex()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void aReplicaDoesNotVoteForTheLeaderThatContradictedIt() {
+    Cluster cluster = new Cluster();
+    cluster.replicas.remove(ONE);
+    EntryId other = new EntryId(3, 2);
+    cluster.step(TWO, new Event.Received(ONE, new Message.Heartbeat(2, 0, 1, EntryId.ZERO, other)));
+
+    assertThat(cluster.step(TWO, new Event.Received(ONE, new Message.Vote(3, other, true))))
+        .singleElement()
+        .isInstanceOf(Effect.MessageRefused.class);
+  }
+
   static Stream<Message> absurdMessages() {
     return LongStream.of(ABSURD).boxed().flatMap(HostileMessagesTest::withNumber);
   }
@@ -134,6 +199,15 @@ class HostileMessagesTest {
         new Message.AppendRefused(1, fine, fine),
         new Message.Heartbeat(x, 0, 1),
         new Message.Heartbeat(1, x, 1),
+        new Message.Heartbeat(1, x, 1, fine, fine),
+        new Message.Heartbeat(1, 4, 1, index, fine),
+        new Message.Heartbeat(1, 4, 1, term, fine),
+        new Message.Heartbeat(1, 4, 1, fine, term),
+        new Message.Outdated(x, fine, 1, 0),
+        new Message.Outdated(1, index, x, x),
+        new Message.Confirmed(x, 1, 4),
+        new Message.Confirmed(1, x, x),
+        new Message.ConditionalVote(x, true),
         new Message.HeartbeatReply(x, 0),
         new Message.HeartbeatReply(1, x),
         new Message.InstallSnapshot(x, new Snapshot(fine, MEMBERSHIP, "x")),
@@ -260,7 +334,7 @@ class HostileMessagesTest {
     long term = number(random, status.term());
     EntryId one = id(random, status);
     EntryId other = id(random, status);
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(16)) {
       case 0 -> new Message.PreVote(term, one);
       case 1 -> new Message.PreVoteReply(term, random.nextBoolean());
       case 2 -> new Message.Vote(term, one, random.nextBoolean());
@@ -283,6 +357,10 @@ class HostileMessagesTest {
       case 8 -> new Message.HeartbeatReply(term, random.nextLong(20));
       case 9 -> new Message.InstallSnapshot(term, new Snapshot(one, MEMBERSHIP, "x"));
       case 10 -> new Message.Lost(term, one);
+      case 11 -> new Message.Heartbeat(term, Math.min(one.index(), other.index()), 1, one, other);
+      case 12 -> new Message.Outdated(term, one, random.nextLong(3), random.nextLong(20));
+      case 13 -> new Message.Confirmed(term, random.nextLong(3), one.index());
+      case 14 -> new Message.ConditionalVote(term, random.nextBoolean());
       default ->
           random.nextBoolean() ? new Message.Removed(term, one) : new Message.TimeoutNow(term);
     };

@@ -105,6 +105,8 @@ final class SafetyChecker {
         case Effect.MembershipChanged(var index, var membership) ->
             countsBy(replica, index, membership);
         case Effect.InstallSnapshot(var snapshot) -> installs(replica, snapshot);
+        case Effect.FlagsChanged(var flags) ->
+            require(false, replica.id() + " has the flags " + flags + ", but no log was put back");
         case Effect.LossRepaired _, Effect.MessageRefused _ -> {}
         case Effect.Removed
                 _ -> {} // Check this at the end: the step itself may have committed the removal.
@@ -183,6 +185,9 @@ final class SafetyChecker {
           Message.InstallSnapshot _,
           Message.Removed _,
           Message.Lost _,
+          Message.Outdated _,
+          Message.Confirmed _,
+          Message.ConditionalVote _,
           Message.ReadIndexRequest _,
           Message.ReadIndexReply _,
           Message.TimeoutNow _ -> {}

@@ -71,8 +71,7 @@ final class ScriptedCluster implements ScriptedWorld {
       case "stall" -> stalled.add(node(command).id());
       case "unstall" -> stalled.remove(node(command).id());
       case "crash" -> crash(command);
-      case "wipe" -> node(command).wipe();
-      case "lose" -> node(command).lose(command.intOption("after", 0));
+      case "wipe", "lose", "copy", "put-back", "unflush" -> changeDisk(command);
       case "restart" -> {
         TestReplica replica = node(command);
         roles.remove(replica.id());
@@ -99,6 +98,17 @@ final class ScriptedCluster implements ScriptedWorld {
       default -> throw new IllegalArgumentException("no such command: " + command.name());
     }
     return output.text();
+  }
+
+  private void changeDisk(Command command) {
+    TestReplica replica = node(command);
+    switch (command.name()) {
+      case "wipe" -> replica.wipe();
+      case "lose" -> replica.lose(command.intOption("after", 0));
+      case "copy" -> replica.copyDisk();
+      case "put-back" -> replica.putBack();
+      default -> replica.loseUnflushedState();
+    }
   }
 
   private void followerRead(Command command) {
@@ -355,6 +365,7 @@ final class ScriptedCluster implements ScriptedWorld {
   /** Whether the effect comes before those of the step's commit. */
   private static boolean isHead(Effect effect) {
     return effect instanceof Effect.RoleChanged
+        || effect instanceof Effect.FlagsChanged
         || effect instanceof Effect.CreateNoOp
         || effect instanceof Effect.CreateMembership
         || effect instanceof Effect.AcceptProposal

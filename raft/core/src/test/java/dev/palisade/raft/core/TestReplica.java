@@ -3,6 +3,7 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,14 @@ final class TestReplica {
   private @Nullable Snapshot snapshot;
   private @Nullable EntryId lostUpTo;
   private long flushedAppliedIndex;
+  private Set<LogFlag> durableFlags = Set.of();
+  private Set<LogFlag> flags = Set.of();
+
+  /** What it has on record as committed, beyond its state. */
+  private long notedCommitIndex;
+
+  /** Puts the last copy of its disk back. */
+  private Runnable putBack = this::wipe;
 
   private RaftCore core;
   private TestLog log = new TestLog();
@@ -124,6 +134,8 @@ final class TestReplica {
       if (effect instanceof Effect.Persist persist) {
         unsynced.add(persist);
         log.replaceFrom(persist.entries());
+      } else if (effect instanceof Effect.FlagsChanged changed) {
+        flags = changed.flags();
       } else if (effect instanceof Effect.InstallSnapshot) {
         unsynced.add(effect);
       } else if (effect instanceof Effect.FetchSnapshot fetched) {
@@ -223,6 +235,35 @@ final class TestReplica {
     snapshot = null;
     lostUpTo = null;
     flushedAppliedIndex = 0;
+    notedCommitIndex = 0;
+    durableFlags = Set.of();
+  }
+
+  /** Copies what is durable now, with the state as it is applied. */
+  void copyDisk() {
+    HardState hardState = durableHardState;
+    TestLog entries = durableLog.copy();
+    Snapshot newest = snapshot;
+    long applied = appliedIndex;
+    putBack =
+        () -> {
+          wipe();
+          durableHardState = hardState;
+          durableLog = entries.copy();
+          snapshot = newest;
+          flushedAppliedIndex = applied;
+        };
+  }
+
+  /** Replaces the disk by its last copy, while the replica is down. */
+  void putBack() {
+    putBack.run();
+  }
+
+  /** While it is down, its state goes back to its snapshot, as if nothing later was flushed. */
+  void loseUnflushedState() {
+    notedCommitIndex = flushedAppliedIndex;
+    flushedAppliedIndex = snapshot == null ? 0 : snapshot.index();
   }
 
   /** The commit index if it moved since this was last asked; otherwise 0. */
@@ -245,7 +286,10 @@ final class TestReplica {
             durableLog.entries(),
             snapshot,
             lostUpTo,
-            appliedIndex);
+            appliedIndex,
+            notedCommitIndex,
+            durableFlags);
+    flags = durableFlags;
     core = new RaftCore(config, membership, recovered, seed);
     isUp = true;
   }
@@ -270,6 +314,7 @@ final class TestReplica {
       if (hardState != null) {
         durableHardState = hardState;
       }
+      durableFlags = flags;
       durableLog.replaceFrom(persist.entries());
     } else if (write instanceof Effect.InstallSnapshot(var installed)) {
       snapshot = installed;

@@ -52,14 +52,14 @@ class InstallFileTest {
   void noFlippedBitHidesTheRecord() throws IOException {
     for (int bit = 0; bit < 8 * 64; bit++) {
       FaultDisk disk = new FaultDisk();
-      InstallFile.write(disk, BASE);
-      try (DiskFile file = disk.open(InstallFile.NAME)) {
+      EntryIdFile.INSTALLING.write(disk, BASE);
+      try (DiskFile file = disk.open(EntryIdFile.INSTALLING.name())) {
         ByteBuffer one = ByteBuffer.allocate(1);
         file.read(one, bit / 8);
         byte flipped = (byte) (one.get(0) ^ (1 << (bit % 8)));
         file.write(ByteBuffer.wrap(new byte[] {flipped}), bit / 8);
       }
-      assertThat(InstallFile.read(disk)).as("bit " + bit).isEqualTo(BASE);
+      assertThat(EntryIdFile.INSTALLING.read(disk)).as("bit " + bit).isEqualTo(BASE);
     }
   }
 

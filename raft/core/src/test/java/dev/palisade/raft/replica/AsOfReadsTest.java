@@ -185,7 +185,7 @@ class AsOfReadsTest {
   /** A majority confirms every requested round. */
   private void confirmReads(Replica<String> leader) {
     for (Message message : List.copyOf(sent)) {
-      if (message instanceof Message.Heartbeat(var term, _, var round)) {
+      if (message instanceof Message.Heartbeat(var term, _, var round, _, _)) {
         leader.receive(OTHER, new Message.HeartbeatReply(term, round), EntryBatch.none(1));
       }
     }

@@ -6,6 +6,7 @@ import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.StateMachine;
@@ -66,6 +67,33 @@ class EntryChainTest {
     receive(1, chained("a", "x", "c"));
     assertThat(wal.entryIds().lastIndex()).isEqualTo(2);
     assertThat(contradictions).containsExactly("n2 2@1");
+  }
+
+  @Test
+  void equalIdsThenProveNothingUntilTheContentAgrees() throws IOException {
+    receive(1, chained("a", "x"));
+    receive(3, chained("a", "b", "c").subList(2, 3));
+
+    receive(3, List.of());
+    assertThat(replica.status().flags()).containsExactly(LogFlag.DIVERGED);
+    assertThat(replica.isRepairing()).isTrue();
+
+    receive(3, chained("a", "x", "c").subList(2, 3));
+    assertThat(replica.status().flags()).isEmpty();
+    assertThat(wal.entryIds().lastIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void theCommitIndexOnRecordOutlastsARestart() throws IOException {
+    receive(1, chained("a", "b", "c"));
+    wal.noteCommitted(1);
+    wal.noteCommitted(2);
+    wal.noteCommitted(1);
+    wal.close();
+
+    restart();
+
+    assertThat(wal.committedIndex()).isEqualTo(2);
   }
 
   @Test

@@ -121,7 +121,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     if (Files.exists(file)) {
       throw new FileAlreadyExistsException(file.toString());
     }
-    if (spareBytes() == bytes) {
+    if (bytes > PAGE_BYTES && spareBytes() == bytes) { // A small file leaves the spare alone.
       Files.move(directory.resolve(SPARE), file, StandardCopyOption.ATOMIC_MOVE);
     } else {
       writeZeros(file, bytes, _ -> {});

@@ -1,6 +1,7 @@
 package dev.palisade.raft.runtime;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -55,6 +56,11 @@ final class GuardedListener implements ReplicaListener {
   @Override
   public void lossRepaired() {
     guarded("lossRepaired", () -> to.lossRepaired());
+  }
+
+  @Override
+  public void flagChanged(LogFlag flag, boolean isRaised) {
+    guarded("flagChanged", () -> to.flagChanged(flag, isRaised));
   }
 
   @Override

@@ -3,11 +3,15 @@ package dev.palisade.raft.transport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.proto.raft.Append;
+import dev.palisade.proto.raft.Confirmed;
 import dev.palisade.proto.raft.HeartbeatRequest;
 import dev.palisade.proto.raft.InstallSnapshot;
+import dev.palisade.proto.raft.Outdated;
 import dev.palisade.proto.raft.PeerFrame;
+import dev.palisade.proto.raft.PreVoteReply;
 import dev.palisade.proto.raft.ReadIndexReply;
 import dev.palisade.proto.raft.ReadIndexRequest;
+import dev.palisade.proto.raft.VoteReply;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
@@ -64,12 +68,7 @@ final class MessageCodec {
               .setPatient(isPatient);
       case Message.AppendRefused(var term, var base, var hint) ->
           frame.getAppendRefusedBuilder().setTerm(term).setBase(encode(base)).setHint(encode(hint));
-      case Message.Heartbeat(var term, var commitIndex, var round) ->
-          frame.setHeartbeat(
-              HeartbeatRequest.newBuilder()
-                  .setTerm(term)
-                  .setCommitIndex(commitIndex)
-                  .setRound(round));
+      case Message.Heartbeat heartbeat -> frame.setHeartbeat(encode(heartbeat));
       case Message.HeartbeatReply(var term, var round) ->
           frame.getHeartbeatReplyBuilder().setTerm(term).setRound(round);
       case Message.ReadIndexRequest(var term, var id, var asOfHlc) ->
@@ -88,6 +87,19 @@ final class MessageCodec {
           frame.getRemovedBuilder().setTerm(term).setConfiguration(encode(configuration));
       case Message.Lost(var term, var last) ->
           frame.getLostBuilder().setTerm(term).setLast(encode(last));
+      case Message.Outdated(var term, var last, var nonce, var round) ->
+          frame
+              .getOutdatedBuilder()
+              .setTerm(term)
+              .setLast(encode(last))
+              .setNonce(nonce)
+              .setRound(round);
+      case Message.Confirmed(var term, var nonce, var lastIndex) ->
+          frame.getConfirmedBuilder().setTerm(term).setNonce(nonce).setLastIndex(lastIndex);
+      case Message.ConditionalVote(var term, var isPreVote) when isPreVote ->
+          frame.getPreVoteReplyBuilder().setTerm(term).setConditional(true);
+      case Message.ConditionalVote(var term, _) ->
+          frame.getVoteReplyBuilder().setTerm(term).setConditional(true);
     }
     return frame.build();
   }
@@ -107,16 +119,13 @@ final class MessageCodec {
       case PRE_VOTE ->
           new Message.PreVote(
               frame.getPreVote().getTerm(), decode(frame.getPreVote().getLastEntry()));
-      case PRE_VOTE_REPLY ->
-          new Message.PreVoteReply(
-              frame.getPreVoteReply().getTerm(), frame.getPreVoteReply().getGranted());
+      case PRE_VOTE_REPLY -> decode(frame.getPreVoteReply());
       case VOTE ->
           new Message.Vote(
               frame.getVote().getTerm(),
               decode(frame.getVote().getLastEntry()),
               frame.getVote().getTransfer());
-      case VOTE_REPLY ->
-          new Message.VoteReply(frame.getVoteReply().getTerm(), frame.getVoteReply().getGranted());
+      case VOTE_REPLY -> decode(frame.getVoteReply());
       case APPEND_REPLY ->
           new Message.AppendReply(
               frame.getAppendReply().getTerm(),
@@ -127,11 +136,7 @@ final class MessageCodec {
               frame.getAppendRefused().getTerm(),
               decode(frame.getAppendRefused().getBase()),
               decode(frame.getAppendRefused().getHint()));
-      case HEARTBEAT ->
-          new Message.Heartbeat(
-              frame.getHeartbeat().getTerm(),
-              frame.getHeartbeat().getCommitIndex(),
-              frame.getHeartbeat().getRound());
+      case HEARTBEAT -> decode(frame.getHeartbeat());
       case HEARTBEAT_REPLY ->
           new Message.HeartbeatReply(
               frame.getHeartbeatReply().getTerm(), frame.getHeartbeatReply().getRound());
@@ -142,6 +147,8 @@ final class MessageCodec {
           new Message.Removed(
               frame.getRemoved().getTerm(), decode(frame.getRemoved().getConfiguration()));
       case LOST -> new Message.Lost(frame.getLost().getTerm(), decode(frame.getLost().getLast()));
+      case OUTDATED -> decode(frame.getOutdated());
+      case CONFIRMED -> decode(frame.getConfirmed());
       case TIMEOUT_NOW -> new Message.TimeoutNow(frame.getTimeoutNow().getTerm());
       case APPEND, HELLO, STATE_REPORT, BEAT, ROSTER_QUESTION, KNOWN_NODES, CALLS, BODY_NOT_SET ->
           throw new IllegalArgumentException("a frame without a message: " + frame.getBodyCase());
@@ -171,6 +178,49 @@ final class MessageCodec {
     }
     byte[] hash = frame.getStateReport().getHash().toByteArray();
     return new StateReport(decode(frame.getStateReport().getAt()), HexFormat.of().formatHex(hash));
+  }
+
+  private static HeartbeatRequest.Builder encode(Message.Heartbeat heartbeat) {
+    HeartbeatRequest.Builder request =
+        HeartbeatRequest.newBuilder()
+            .setTerm(heartbeat.term())
+            .setCommitIndex(heartbeat.commitIndex())
+            .setRound(heartbeat.round());
+    EntryId acknowledged = heartbeat.acknowledged();
+    return acknowledged == null
+        ? request
+        : request.setAcknowledged(encode(acknowledged)).setCommitted(encode(heartbeat.committed()));
+  }
+
+  private static Message decode(HeartbeatRequest request) {
+    return new Message.Heartbeat(
+        request.getTerm(),
+        request.getCommitIndex(),
+        request.getRound(),
+        request.hasAcknowledged() ? decode(request.getAcknowledged()) : null,
+        decode(request.getCommitted()));
+  }
+
+  private static Message decode(PreVoteReply reply) {
+    return reply.getConditional()
+        ? new Message.ConditionalVote(reply.getTerm(), true)
+        : new Message.PreVoteReply(reply.getTerm(), reply.getGranted());
+  }
+
+  private static Message decode(VoteReply reply) {
+    return reply.getConditional()
+        ? new Message.ConditionalVote(reply.getTerm(), false)
+        : new Message.VoteReply(reply.getTerm(), reply.getGranted());
+  }
+
+  private static Message decode(Outdated request) {
+    return new Message.Outdated(
+        request.getTerm(), decode(request.getLast()), request.getNonce(), request.getRound());
+  }
+
+  private static Message decode(Confirmed confirmed) {
+    return new Message.Confirmed(
+        confirmed.getTerm(), confirmed.getNonce(), confirmed.getLastIndex());
   }
 
   private static Message decode(ReadIndexRequest request) {

@@ -42,6 +42,12 @@ class MessageCodecTest {
         new Message.InstallSnapshot(4, new Snapshot(ENTRY, JOINT, "n1-7")),
         new Message.Removed(4, ENTRY),
         new Message.Lost(4, ENTRY),
+        new Message.Heartbeat(4, 7, 12, ENTRY, new EntryId(9, 4)),
+        new Message.Heartbeat(4, 0, 12, EntryId.ZERO, ENTRY),
+        new Message.Outdated(4, ENTRY, 77, 12),
+        new Message.Confirmed(4, 77, 9),
+        new Message.ConditionalVote(4, true),
+        new Message.ConditionalVote(4, false),
         new Message.ReadIndexRequest(4, 7, 12),
         new Message.ReadIndexReply(4, 7, 12),
         new Message.TimeoutNow(4));

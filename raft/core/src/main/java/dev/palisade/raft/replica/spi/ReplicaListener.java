@@ -1,6 +1,7 @@
 package dev.palisade.raft.replica.spi;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -32,6 +33,9 @@ public interface ReplicaListener {
 
   /** The log has recovered the lost entries, or a snapshot covers them. */
   default void lossRepaired() {}
+
+  /** The log has got or lost this flag, or has it at the start. */
+  default void flagChanged(LogFlag flag, boolean isRaised) {}
 
   /**
    * A leader sent this entry, and it or the one before it has other content than in this log: one
