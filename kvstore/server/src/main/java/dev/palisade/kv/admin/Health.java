@@ -1,6 +1,8 @@
 package dev.palisade.kv.admin;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.raft.LogFlag;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Verdict;
 import dev.palisade.raft.jobs.JobFigures;
@@ -71,6 +73,7 @@ public final class Health {
                 intact(node),
                 diskKeepsUp(node),
                 hasRoom(node)));
+    node.node().awaitedPeers().stream().map(Health::awaited).forEach(checks::add);
     node.certificate().ifPresent(checks::add);
     checks.addAll(node.members());
     node.jobs().stream()
@@ -78,6 +81,14 @@ public final class Health {
         .map(Health::warning)
         .forEach(checks::add);
     return checks;
+  }
+
+  private static HealthCheck awaited(NodeId peer) {
+    return new HealthCheck(
+        "link-" + peer,
+        false,
+        "this node has just started, and is not linked both ways with %s yet; a name may still lead to an old address, so stop no other node now"
+            .formatted(peer));
   }
 
   /** It passes: the job may fail on all nodes alike, and they still serve their clients. */
@@ -136,6 +147,18 @@ public final class Health {
   }
 
   private static HealthCheck intact(NodeReadings node) {
+    if (node.status().flags().contains(LogFlag.DIVERGED)) {
+      return new HealthCheck(
+          INTACT,
+          false,
+          "this node has committed writes that the others lack, and keeps them; stop all nodes, and choose one history with palisade recover (P2081)");
+    }
+    if (node.status().flags().contains(LogFlag.OUTDATED)) {
+      return new HealthCheck(
+          INTACT,
+          false,
+          "the data folder is an older copy; this node catches up once the other voters confirm a leader, so start those that are down");
+    }
     return node.isRepairing()
         ? new HealthCheck(
             INTACT, false, "the disk lost data, which this node is fetching from the others")

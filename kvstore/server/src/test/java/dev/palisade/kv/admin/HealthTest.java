@@ -2,9 +2,12 @@ package dev.palisade.kv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.LogFlag;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.jobs.LoopFigures;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
@@ -48,6 +51,22 @@ class HealthTest {
     assertThat(failures(Health.ready(node.readings())))
         .extracting(HealthCheck::name)
         .containsExactly("intact");
+  }
+
+  @Test
+  void aNodeWithAnotherHistoryNamesTheRecovery() {
+    node.flags = Set.of(LogFlag.DIVERGED);
+    assertThat(failures(Health.ready(node.readings())))
+        .singleElement()
+        .satisfies(check -> assertThat(check.detail()).contains("palisade recover"));
+  }
+
+  @Test
+  void aNewNodeThatAVoterCannotDialIsNotReady() {
+    node.awaitedPeers = List.of(new NodeId(3));
+    assertThat(failures(Health.ready(node.readings())))
+        .singleElement()
+        .satisfies(check -> assertThat(check.detail()).contains("n3"));
   }
 
   @Test

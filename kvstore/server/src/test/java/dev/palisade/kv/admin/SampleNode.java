@@ -10,6 +10,7 @@ import dev.palisade.proto.kv.LimitUse;
 import dev.palisade.proto.kv.RehearsalState;
 import dev.palisade.proto.kv.Saturation;
 import dev.palisade.raft.DurationCounts;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,8 @@ public final class SampleNode implements ObservedNode {
   @Nullable NodeId leader = new NodeId(1);
   long appliedIndex = 1_000_000;
   boolean isRepairing;
+  Set<LogFlag> flags = Set.of();
+  List<NodeId> awaitedPeers = List.of();
   volatile Optional<HealthCheck> certificate = Optional.empty();
   long diskMicros = 900;
   NodeId slowDisk = new NodeId(9);
@@ -71,13 +75,15 @@ public final class SampleNode implements ObservedNode {
             1_000_003,
             1_000_002,
             null,
-            peers);
+            peers,
+            flags);
     ReplicaFigures.Queue queue = new ReplicaFigures.Queue(4_096, 1 << 20);
     return new NodeReadings(
         status,
         appliedIndex,
         isRepairing,
-        new NodeFigures(List.of(replicaLoop, logLoop), times, 512, links, 1_000_000, health()),
+        new NodeFigures(
+            List.of(replicaLoop, logLoop), times, 512, links, 1_000_000, health(), awaitedPeers),
         new ReplicaFigures(times, times, times, queue, queue),
         new EdgeFigures(
             new Share(12, 20_000),

@@ -91,7 +91,8 @@ class SeriesWatchTest {
             node.unsyncedLogBytes(),
             node.peers(),
             node.clusterCommitIndex(),
-            node.health()),
+            node.health(),
+            List.of()),
         new ReplicaFigures(
             replica.toDurable(),
             replica.toCommitted(),

@@ -17,6 +17,7 @@ import java.util.SortedMap;
  * @param peers the links to the other members
  * @param clusterCommitIndex what the leader has committed, as it said last
  * @param health what the failure detectors know
+ * @param awaitedPeers the voters with which it has not been linked both ways since its start
  */
 public record NodeFigures(
     List<LoopFigures> loops,
@@ -24,4 +25,5 @@ public record NodeFigures(
     long unsyncedLogBytes,
     SortedMap<NodeId, PeerFigures> peers,
     long clusterCommitIndex,
-    Health health) {}
+    Health health,
+    List<NodeId> awaitedPeers) {}

@@ -344,7 +344,8 @@ public final class RaftNode<R> implements AutoCloseable {
         wal.stagedBytes(),
         peers,
         replica.status().announcedCommitIndex(),
-        monitor.health());
+        monitor.health(),
+        transport.awaitedPeers());
   }
 
   /** How full the queues for snapshots, for the detectors and of the fullest link are. */
@@ -405,7 +406,9 @@ public final class RaftNode<R> implements AutoCloseable {
           "the data folder is empty; asking the other nodes whether {} has run", config.self());
     }
     server.start();
-    logThread.start(this::writeToDisk, roster::nextDeadlineNanos);
+    logThread.start(
+        this::writeToDisk,
+        () -> Math.min(roster.nextDeadlineNanos(), replica.logWriter().nextNoteNanos()));
     applyThread.start(replica.applier()::runOnce, replica.applier()::nextDeadlineNanos);
     snapshotThread.start(replica.snapshotter()::runOnce, replica.snapshotter()::nextDeadlineNanos);
     replica.start();
@@ -417,6 +420,7 @@ public final class RaftNode<R> implements AutoCloseable {
   /** The roster is in the log's directory, and changes rarely: one thread writes both. */
   private boolean writeToDisk() {
     boolean wroteLog = replica.logWriter().runOnce();
+    replica.logWriter().noteCommitted();
     return roster.runOnce() || wroteLog;
   }
 

@@ -90,6 +90,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final PeerLink.Shared shared;
   private final Announcements announcements;
   private final InboundStreams inbound = new InboundStreams(this::isWanted);
+  private final FirstLinks firstLinks = new FirstLinks();
 
   /** Gets the peers whose processes have ended; unset before {@link #service}. */
   private volatile Consumer<NodeId> gone = _ -> {};
@@ -381,6 +382,19 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return peer == null ? null : peer.figures();
   }
 
+  /** See {@link FirstLinks}. */
+  public synchronized List<NodeId> awaitedPeers() {
+    return firstLinks.awaited(awakeNanos.get(), this::isSettled);
+  }
+
+  private boolean isSettled(NodeId peer) {
+    PeerLinks links = peers.get(peer);
+    if (links == null || (members instanceof Membership now && !now.isVoter(peer))) {
+      return true;
+    }
+    return inbound.isOpenOf(peer) ? links.heartbeat().downNanos() == 0 : links.haveFailed();
+  }
+
   /** Null once there are no links to the node. */
   private @Nullable InetSocketAddress addressOf(NodeId node) {
     PeerLinks peer = peers.get(node);
@@ -408,6 +422,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** Opens the links. They reconnect by themselves until {@link #close}. */
   public synchronized void connect() {
     isConnecting = true;
+    firstLinks.await(logged);
     peers.values().forEach(PeerLinks::connect);
     timer.repeat(Worker.once(this::resetSilent));
   }
@@ -428,6 +443,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     boolean isHeartbeat =
         message instanceof Message.Heartbeat
             || message instanceof Message.HeartbeatReply
+            || message instanceof Message.Outdated
+            || message instanceof Message.Confirmed
             || message instanceof Message.ReadIndexRequest
             || message instanceof Message.ReadIndexReply;
     (isHeartbeat ? peer.heartbeat() : peer.replicate()).send(message);
@@ -515,6 +532,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     forgetStrangers(System.nanoTime());
     followMoves();
     adviseOnSchemes();
+    var _ = awaitedPeers();
   }
 
   private static void reset(NodeId node, PeerLinks peer, long silentMillis) {

@@ -126,6 +126,21 @@ class ReachTest {
   }
 
   @Test
+  void aNamedPeerThatNeverDialsBackIsAwaitedUntilItIsDown() throws Exception {
+    InetSocketAddress name =
+        InetSocketAddress.createUnresolved("localhost", first.address().getPort());
+    try (GrpcTransport transport = transport(Map.of(PEER, name))) {
+      transport.connect();
+      awaitHeartbeats(transport, PEER, first);
+      assertThat(transport.awaitedPeers()).containsExactly(PEER);
+
+      first.close();
+
+      await("the wait ends", () -> transport.awaitedPeers().isEmpty());
+    }
+  }
+
+  @Test
   void strangersAreRememberedInBoundedNumber() {
     NonMemberAddresses strangers = new NonMemberAddresses();
     for (int i = 1; i <= 3_000; i++) {

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -119,6 +120,36 @@ public final class NodeEvents implements ReplicaListener {
   @Override
   public void lossRepaired() {
     LOG.atInfo().log("recovered everything that it had lost");
+  }
+
+  @Override
+  public void flagChanged(LogFlag flag, boolean isRaised) {
+    switch (flag) {
+      case OUTDATED -> {
+        if (isRaised) {
+          counts.add(CountedEvent.LOSS_DETECTED);
+          LOG.atWarn()
+              .log(
+                  "the data folder is an older copy: it lacks entries that this node had acknowledged;"
+                      + " fetching them from the other nodes");
+        } else {
+          lossRepaired();
+        }
+      }
+      case DIVERGED -> {
+        if (isRaised) {
+          LOG.atError()
+              .log(
+                  "this node has committed writes that the other nodes lack, so their folders were put"
+                      + " back from older copies, and tokens may have been granted twice; it keeps its"
+                      + " data and serves nothing. Stop all nodes, and run palisade recover"
+                      + " --force-new-cluster on this folder to keep these writes, or on the leader's"
+                      + " to keep those of the others");
+        } else {
+          LOG.atInfo().log("a leader has all committed entries of this node; serving again");
+        }
+      }
+    }
   }
 
   @Override
