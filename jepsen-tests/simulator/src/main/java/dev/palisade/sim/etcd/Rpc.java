@@ -287,6 +287,11 @@ public final class Rpc<Q, R> {
     }
 
     @Override
+    public Object handler() {
+      return listener;
+    }
+
+    @Override
     public void processEnded() {
       breakOff();
     }

@@ -64,6 +64,7 @@ public enum Oracle {
   ARCHIVE("the archive has one history, and restores every moment that the cluster reports"),
   ROOM_FOR_ALL("a well-behaved client is never refused for what others left behind"),
   DRAINING("when the clients have gone, every count returns to where it began"),
+  MEMORY("what calls keep alive, also after their deadline, fits the memory plan of their node"),
   CLEAN_REFUSAL("a refused call has changed nothing"),
   INVARIANTS("the replica's own invariants, of its state and of each step, hold"),
   PROGRESS("without faults, or with one that a majority survives, requests complete in time"),

@@ -1,11 +1,13 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 
 /**
  * The machine of a node: a disk with the log, a store with the state, snapshots, and clocks, with
@@ -56,7 +58,12 @@ public final class Hardware {
 
   /** Replaces the memory plan that the seed drew; call it before the node starts. */
   public void sizes(StateSizes state, int pieceBytes) {
-    sizes = new NodeSizes(state, pieceBytes);
+    sizes(state, pieceBytes, UnaryOperator.identity());
+  }
+
+  /** The same with other budgets for calls. */
+  public void sizes(StateSizes state, int pieceBytes, UnaryOperator<EdgeSettings> budgets) {
+    sizes = new NodeSizes(state, pieceBytes, budgets);
   }
 
   Meter applierWork() {

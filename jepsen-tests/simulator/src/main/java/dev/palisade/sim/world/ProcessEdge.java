@@ -33,6 +33,7 @@ import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.ServerMethodDefinition;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +54,11 @@ public final class ProcessEdge {
 
     /** The server closes the connection. */
     void disconnected(String why);
+
+    /** The object of the product that the node's transport keeps for it; null if none. */
+    default @Nullable Object handler() {
+      return null;
+    }
   }
 
   private static final long TICK_NANOS = 50_000_000;
@@ -215,6 +221,14 @@ public final class ProcessEdge {
   /** Compares the room with that of the other nodes, after a measurement. */
   public void compareSpace() {
     edge().peerSpace().look();
+  }
+
+  /** The objects of the product from which all that calls keep alive can be reached. */
+  public List<Object> roots() {
+    List<Object> roots = new ArrayList<>(turns.waiting);
+    roots.add(edge());
+    clients.keySet().stream().map(Client::handler).filter(Objects::nonNull).forEach(roots::add);
+    return roots;
   }
 
   /** What the edge holds now. */
