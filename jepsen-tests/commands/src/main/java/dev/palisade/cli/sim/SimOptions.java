@@ -33,6 +33,7 @@ final class SimOptions {
               + " roles, restores and an upgrade),"
               + " founding (nodes get their ids from each other),"
               + " lasting (they must be served while bad conditions last),"
+              + " memory (a crowd of them fills small nodes with slow disks),"
               + " forwarding (they stay on one node, whichever leads) or"
               + " endurance (they keep thousands of leases for about an hour) (default:"
               + " ${DEFAULT-VALUE}).")

@@ -46,6 +46,9 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     if (profile == Profile.LASTING) {
       return beforeFreeze(rng);
     }
+    if (profile == Profile.MEMORY) {
+      return afterSetUp(rng, harmless(rng), rng.between(15 * SECOND, 25 * SECOND));
+    }
     if (profile.hasEtcdClients() || profile == Profile.VIEWS) {
       return forEtcdClients(rng);
     }
@@ -144,9 +147,13 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
 
   /** A short time of faults that damage nothing. Those that have not ended by then last. */
   private static Plan beforeFreeze(Rng rng) {
+    return afterSetUp(rng, harmless(rng), rng.between(3 * SECOND, 8 * SECOND));
+  }
+
+  private static List<Kind> harmless(Rng rng) {
     List<Kind> kinds = new ArrayList<>(kinds(rng, EnumSet.of(Family.NETWORK, Family.PROCESS)));
     kinds.addAll(List.of(Kind.LOSE_POWER, Kind.STALL_DISK, Kind.SLOW_DISK, Kind.TRANSFER));
-    return afterSetUp(rng, kinds, rng.between(3 * SECOND, 8 * SECOND));
+    return kinds;
   }
 
   private static Plan afterSetUp(Rng rng, List<Kind> kinds, long chaos) {

@@ -64,6 +64,8 @@ public enum Profile {
   LOST_DISKS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links, processes and disks; then bad conditions last, and a majority must serve. */
   LASTING(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
+  /** Links, processes and slow disks, while a crowd of impatient callers fills small nodes. */
+  MEMORY(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
   FORWARDING(EnumSet.allOf(Family.class)),
   /**
