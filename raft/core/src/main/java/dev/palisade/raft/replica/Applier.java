@@ -167,6 +167,13 @@ public final class Applier<R> {
     return isWatched.getAsBoolean();
   }
 
+  /** Asks for a turn that ends the expired reads; while the log stands still, no other may come. */
+  public void sweepSoon() {
+    if (!reads.isEmpty()) {
+      signal.run();
+    }
+  }
+
   public LongSteps longSteps() {
     return longSteps;
   }
