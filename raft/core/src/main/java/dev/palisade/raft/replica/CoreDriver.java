@@ -115,7 +115,7 @@ final class CoreDriver<R> {
     snapshotter = actors.snapshotter();
     keepLogBytes = parts.snapshotOptions().keepLogBytes();
     self = parts.config().self();
-    receivedEntries = new ReceivedEntries(wal, clock, listener);
+    receivedEntries = new ReceivedEntries(wal, clock, listener, parts.config().limits());
     entries = new EntryMaker(wal, clock, parts.stateMachine().needsWallClock());
     audit = new StateComparer(self, parts.compareEveryNanos(), this::proposeOwn, listener);
     levels = new FeatureLevels(self, parts.featureLevel());

@@ -3,6 +3,7 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.HybridClock;
+import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -15,7 +16,11 @@ final class ReceivedEntries {
   private final HybridClock clock;
   private final ReplicaListener listener;
 
-  ReceivedEntries(Wal wal, HybridClock clock, ReplicaListener listener) {
+  /** More than one leader sends ahead, so only the entries of several terms reach it. */
+  private final long mostStagedBytes;
+
+  ReceivedEntries(Wal wal, HybridClock clock, ReplicaListener listener, CoreConfig.Limits limits) {
+    mostStagedBytes = limits.inflightBytes() + limits.appendBytes();
     this.wal = wal;
     this.clock = clock;
     this.listener = listener;
@@ -23,11 +28,15 @@ final class ReceivedEntries {
 
   /**
    * Whether the core may get the message. It may not if the sender has other content for the same
-   * entry ids than this replica: then one of the two logs is wrong.
+   * entry ids than this replica: then one of the two logs is wrong. Nor may it while too much waits
+   * in memory for the disk; the leader sends the entries again, as after a loss.
    */
   boolean mayTake(NodeId from, Message message, EntryBatch sent) {
     if (sent.records().isEmpty()) {
       return true;
+    }
+    if (wal.stagedBytes() >= mostStagedBytes) {
+      return false;
     }
     EntryId wrong =
         message instanceof Message.Append append ? wal.contradicting(append.base(), sent) : null;
