@@ -15,6 +15,7 @@ import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.lease.LeasedKeys;
+import dev.palisade.kv.state.lease.Leases;
 import dev.palisade.kv.state.prefixes.PrefixReader;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
@@ -138,6 +139,11 @@ public final class StateView implements AutoCloseable {
   /** The next keys of a lease after this one, up to about this size; none after the last. */
   public List<byte[]> keysOf(long lease, byte[] afterKey, int bytes) {
     return LeasedKeys.page(LeasedKeys.after(snapshot, lease, afterKey), bytes);
+  }
+
+  /** Up to this many ids of leases after this one, as unsigned numbers; all follow 0. */
+  public List<Long> leasesAfter(long lease, int limit) {
+    return Leases.idsAfter(snapshot, lease, limit);
   }
 
   /** Adds an owner. The view stays open until each has closed it, which any thread may do. */

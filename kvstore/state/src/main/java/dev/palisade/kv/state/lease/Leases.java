@@ -12,6 +12,7 @@ import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,6 +62,20 @@ public final class Leases {
       }
     }
     isEmpty = leases.isEmpty();
+  }
+
+  /** Up to this many ids that follow this one, from the rows of a store. */
+  public static List<Long> idsAfter(Store store, long id, int limit) {
+    byte[] from = Arrays.copyOf(Layout.key(Layout.LEASES, id), 1 + Long.BYTES + 1);
+    List<Long> ids = new ArrayList<>();
+    try (Store.Cursor rows =
+        store.scan(from, Layout.endOf(Layout.LEASES), Store.Direction.ASCENDING)) {
+      for (; rows.valid() && ids.size() < limit; rows.next()) {
+        RowDamage.requireLength("the key of a lease", rows.key(), 1 + Long.BYTES);
+        ids.add(BigEndian.getLong(rows.key(), 1));
+      }
+    }
+    return ids;
   }
 
   public @Nullable Lease find(long id) {
