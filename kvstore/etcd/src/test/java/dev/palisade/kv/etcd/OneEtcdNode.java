@@ -92,6 +92,10 @@ public final class OneEtcdNode implements Scheduler {
     return channel;
   }
 
+  public long unreadAnswerBytes() {
+    return node.edge.figures().answerBytes().used();
+  }
+
   public Space space() {
     return node.edge.space();
   }

@@ -375,17 +375,19 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
     }
     Listing.read(
         call,
-        _ ->
-            passwords.hash(
-                call.caller().connection(),
-                login,
-                hashed -> {
-                  if (hashed == null) {
-                    call.fail(AuthError.tooManyPasswords());
-                  } else {
-                    then.accept(UserEdits.credentialOf(hashed));
-                  }
-                }));
+        _ -> {
+          call.release();
+          passwords.hash(
+              call.caller().connection(),
+              login,
+              hashed -> {
+                if (hashed == null) {
+                  call.fail(AuthError.tooManyPasswords());
+                } else {
+                  then.accept(UserEdits.credentialOf(hashed));
+                }
+              });
+        });
   }
 
   /** The store refuses what is no hash, and says why. */

@@ -15,10 +15,7 @@ record Listing(ListAccessResponse all) {
   static void read(EtcdCall<?> call, Consumer<Listing> then) {
     call.run(
         Operation.newBuilder().setListAccess(ListAccessRequest.getDefaultInstance()),
-        result -> {
-          call.release();
-          then.accept(new Listing(result.getListAccess()));
-        });
+        result -> then.accept(new Listing(result.getListAccess())));
   }
 
   boolean isEnforced() {

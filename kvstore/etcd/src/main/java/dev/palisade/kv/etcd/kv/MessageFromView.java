@@ -6,10 +6,15 @@ import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.LongMessage;
 import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.keys.Deferral;
+import dev.palisade.proto.kv.Consistency;
+import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Invariant;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +51,23 @@ public final class MessageFromView implements LongMessage {
       EtcdCall<?> call, LongAnswer answer, List<MessagePart> parts, boolean isOfWrite) {
     MessageFromView message = new MessageFromView(call, answer, parts, isOfWrite);
     answer.repeat(message::measure, message::measured, why -> call.fail(message.errorOf(why)));
+  }
+
+  /**
+   * The same on a linearizable view, which an empty transaction gets.
+   *
+   * @param layOut gets the size of a piece
+   */
+  public static void sendFromCurrentView(EtcdCall<?> call, IntFunction<List<MessagePart>> layOut) {
+    Operation.Builder read = Operation.newBuilder();
+    read.getTxnBuilder().setWhole(true).setRead(Consistency.LINEARIZABLE);
+    call.deferBeyond(Deferral.ALWAYS);
+    call.run(
+        read,
+        _ -> {
+          LongAnswer answer = Objects.requireNonNull(call.longAnswer());
+          send(call, answer, layOut.apply(answer.pieceBytes()), false);
+        });
   }
 
   @Override

@@ -13,7 +13,6 @@ import dev.palisade.proto.etcd.LeaseLeasesRequest;
 import dev.palisade.proto.etcd.LeaseLeasesResponse;
 import dev.palisade.proto.etcd.LeaseRevokeRequest;
 import dev.palisade.proto.etcd.LeaseRevokeResponse;
-import dev.palisade.proto.etcd.LeaseStatus;
 import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
 import dev.palisade.proto.etcd.LeaseTimeToLiveResponse;
 import dev.palisade.proto.kv.GrantLeaseRequest;
@@ -24,6 +23,7 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RevokeLeaseResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 
 /** etcd's service Lease. */
 public final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
@@ -127,7 +127,18 @@ public final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
   @Override
   public void leaseLeases(
       LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
-    list(new EtcdCall<>(node, observer), LeaseLeasesResponse.newBuilder(), 0);
+    EtcdCall<LeaseLeasesResponse> call = new EtcdCall<>(node, observer);
+    call.run(
+        Operation.newBuilder().setListLeases(ListLeasesRequest.getDefaultInstance()),
+        result -> {
+          ListLeasesResponse page = result.getListLeases();
+          if (page.getMore()) {
+            LeaseList.send(node, call);
+          } else {
+            List<Long> ids = page.getLeasesList().stream().map(LeaseState::getLease).toList();
+            call.answer(LeaseList.messageOf(ids).setHeader(node.header()).build());
+          }
+        });
   }
 
   /** Rounds up, because a native lease may be shorter than a second. */
@@ -141,23 +152,5 @@ public final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
     return lease.getTtlMillis() < LEAST_SECONDS * MILLIS_PER_SECOND
         ? secondsOf(millis)
         : millis / MILLIS_PER_SECOND;
-  }
-
-  private void list(
-      EtcdCall<LeaseLeasesResponse> call, LeaseLeasesResponse.Builder answer, long afterLease) {
-    call.run(
-        Operation.newBuilder()
-            .setListLeases(ListLeasesRequest.newBuilder().setAfterLease(afterLease)),
-        result -> {
-          ListLeasesResponse page = result.getListLeases();
-          for (LeaseState lease : page.getLeasesList()) {
-            answer.addLeases(LeaseStatus.newBuilder().setID(lease.getLease()));
-          }
-          if (page.getMore()) {
-            list(call, answer, page.getLeasesList().getLast().getLease());
-          } else {
-            call.answer(answer.setHeader(node.header()).build());
-          }
-        });
   }
 }

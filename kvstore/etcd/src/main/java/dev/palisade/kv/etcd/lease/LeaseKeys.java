@@ -3,7 +3,6 @@ package dev.palisade.kv.etcd.lease;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.edge.read.LongAnswer;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireValues;
 import dev.palisade.kv.etcd.call.EtcdCall;
@@ -15,13 +14,9 @@ import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.auth.Authorizer;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.proto.etcd.LeaseTimeToLiveResponse;
-import dev.palisade.proto.kv.Consistency;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Invariant;
 import java.util.List;
-import java.util.Objects;
 
 /** The keys of a lease that has more than a page of them, read from a view of this node. */
 final class LeaseKeys implements MessagePart {
@@ -41,26 +36,16 @@ final class LeaseKeys implements MessagePart {
     this.caller = caller;
   }
 
-  /**
-   * Ends the call with this answer and the keys. An empty transaction gets the linearizable view.
-   */
+  /** Ends the call with this answer and the keys. */
   static void send(EtcdNode node, EtcdCall<?> call, LeaseTimeToLiveResponse outline) {
-    Operation.Builder read = Operation.newBuilder();
-    read.getTxnBuilder().setWhole(true).setRead(Consistency.LINEARIZABLE);
-    call.deferBeyond(Deferral.ALWAYS);
-    call.run(
-        read,
-        _ -> {
-          LongAnswer answer = Objects.requireNonNull(call.longAnswer());
+    MessageFromView.sendFromCurrentView(
+        call,
+        pieceBytes -> {
           Policy policy = node.state().get().policy();
-          LeaseKeys keys =
-              new LeaseKeys(
-                  outline.getID(),
-                  answer.pieceBytes(),
-                  policy,
-                  policy.callerOf(call.caller().proof()));
-          MessageFromView.send(
-              call, answer, List.of(MessagePart.of(outline::toByteString), keys), false);
+          Caller caller = policy.callerOf(call.caller().proof());
+          return List.of(
+              MessagePart.of(outline::toByteString),
+              new LeaseKeys(outline.getID(), pieceBytes, policy, caller));
         });
   }
 

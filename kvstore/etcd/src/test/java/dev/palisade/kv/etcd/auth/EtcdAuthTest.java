@@ -12,6 +12,7 @@ import static dev.palisade.proto.etcd.Permission.Type.READ;
 import static dev.palisade.proto.etcd.Permission.Type.READWRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.etcd.EtcdAnswers;
 import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.proto.etcd.AuthDisableRequest;
@@ -22,6 +23,7 @@ import dev.palisade.proto.etcd.AuthRoleDeleteRequest;
 import dev.palisade.proto.etcd.AuthRoleGetRequest;
 import dev.palisade.proto.etcd.AuthRoleGrantPermissionRequest;
 import dev.palisade.proto.etcd.AuthRoleListRequest;
+import dev.palisade.proto.etcd.AuthRoleListResponse;
 import dev.palisade.proto.etcd.AuthRoleRevokePermissionRequest;
 import dev.palisade.proto.etcd.AuthStatusRequest;
 import dev.palisade.proto.etcd.AuthUserAddRequest;
@@ -46,6 +48,18 @@ class EtcdAuthTest {
 
   private final OneEtcdNode node = new OneEtcdNode();
   private final TestUsers users = node.users();
+
+  @Test
+  void aListOfRolesCountsUntilItsCallIsOver() {
+    EtcdAnswers<AuthRoleListRequest, AuthRoleListResponse> answers = node.answers();
+
+    auth(node.channel()).roleAdd(AuthRoleAddRequest.newBuilder().setName("app").build());
+    AuthGrpc.newStub(node.channel()).roleList(AuthRoleListRequest.getDefaultInstance(), answers);
+
+    assertThat(node.unreadAnswerBytes()).isPositive();
+    assertThat(answers.next().getRolesList()).contains("app");
+    assertThat(node.unreadAnswerBytes()).isZero();
+  }
 
   private static String failed(String text) {
     return "FAILED_PRECONDITION etcdserver: " + text;

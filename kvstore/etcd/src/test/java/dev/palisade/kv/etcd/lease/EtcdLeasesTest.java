@@ -6,6 +6,7 @@ import static dev.palisade.kv.etcd.EtcdRequests.get;
 import static dev.palisade.kv.etcd.EtcdRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.proto.etcd.AuthEnableRequest;
@@ -16,6 +17,7 @@ import dev.palisade.proto.etcd.LeaseGrpc;
 import dev.palisade.proto.etcd.LeaseKeepAliveRequest;
 import dev.palisade.proto.etcd.LeaseKeepAliveResponse;
 import dev.palisade.proto.etcd.LeaseLeasesRequest;
+import dev.palisade.proto.etcd.LeaseLeasesResponse;
 import dev.palisade.proto.etcd.LeaseRevokeRequest;
 import dev.palisade.proto.etcd.LeaseStatus;
 import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
@@ -28,6 +30,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +81,33 @@ class EtcdLeasesTest {
         .extracting(LeaseStatus::getID)
         .doesNotHaveDuplicates()
         .containsAll(ids);
+  }
+
+  @Test
+  void manyListsAtOnceLeaveInPiecesAndEachCallerGetsAllLeases() {
+    OneEtcdNode small =
+        new OneEtcdNode(ClientLimits.STANDARD.with(new ClientLimits.LongAnswers(4, 4 << 10)));
+    List<Long> ids =
+        LongStream.concat(LongStream.rangeClosed(1, 600), LongStream.rangeClosed(-600, -1))
+            .boxed()
+            .toList();
+    ids.forEach(id -> LeaseGrpc.newBlockingStub(small.channel()).leaseGrant(request(id, 600)));
+    List<Future<LeaseLeasesResponse>> calls = new ArrayList<>();
+
+    small.together(
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            calls.add(
+                LeaseGrpc.newFutureStub(small.connect())
+                    .leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
+          }
+        });
+
+    for (Future<LeaseLeasesResponse> call : calls) {
+      assertThat(small.resultOf(call).getLeasesList()).map(LeaseStatus::getID).isEqualTo(ids);
+      assertThat(small.resultOf(call).getHeader().getClusterId()).isNotZero();
+    }
+    assertThat(small.longMessages()).isEqualTo(calls.size());
   }
 
   @Test
