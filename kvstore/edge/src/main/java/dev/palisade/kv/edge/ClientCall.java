@@ -24,14 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class ClientCall implements Reply {
   private final Connection connection;
   private final Proof proof;
-  private final Consumer<Result> caller;
   private final Calls calls;
   private final Operations operations;
   private final AnswerDelivery answering;
   private volatile @Nullable InPieces inPieces;
   private @Nullable LongAnswer longAnswer;
   private long heldBytes;
-  private boolean isOver;
+
+  /** Null once the call is over: it keeps the request alive, and a slow log keeps this object. */
+  private @Nullable Consumer<Result> caller;
+
   private volatile boolean isTraffic = true;
   private volatile Patience patience = Patience.NONE;
 
@@ -102,7 +104,7 @@ public final class ClientCall implements Reply {
   }
 
   private synchronized void keep(LongAnswer answer) {
-    if (isOver) {
+    if (isOver()) {
       answer.close();
     } else {
       longAnswer = answer;
@@ -130,7 +132,7 @@ public final class ClientCall implements Reply {
 
   /** The caller has received the result or has disconnected. */
   public synchronized void over() {
-    isOver = true;
+    caller = null;
     answering.memory().release(connection, heldBytes);
     boolean heldRoom = heldBytes > 0 || longAnswer != null;
     if (longAnswer != null) {
@@ -172,7 +174,7 @@ public final class ClientCall implements Reply {
   @Override
   public void add(Result result) {
     synchronized (this) {
-      if (isOver) {
+      if (isOver()) {
         return;
       }
       if (result.getError().hasOverloaded()) {
@@ -180,19 +182,25 @@ public final class ClientCall implements Reply {
       }
       // An outline is not sent, and a client that stalls on its pieces must keep its connection.
       heldBytes = longAnswer == null ? result.getSerializedSize() : 0;
+      answering.memory().holdOverhead(connection, result);
       answering.memory().hold(connection, heldBytes);
     }
     answering.turns().add(() -> send(result));
   }
 
   private void send(Result result) {
-    if (!isOver()) {
-      caller.accept(result);
+    answering.memory().releaseOverhead(connection, result);
+    if (caller() instanceof Consumer<Result> waiting) {
+      waiting.accept(result);
     }
+  }
+
+  private synchronized @Nullable Consumer<Result> caller() {
+    return caller;
   }
 
   @Override
   public synchronized boolean isOver() {
-    return isOver;
+    return caller == null;
   }
 }

@@ -100,6 +100,7 @@ public final class ClientStream {
     answering.memory().release(connection, waitingBytes + sentBytes);
     waitingBytes = 0;
     sentBytes = 0;
+    results.forEach(each -> answering.memory().releaseOverhead(connection, each));
     results.clear();
   }
 
@@ -152,6 +153,7 @@ public final class ClientStream {
       }
       results.addLast(result);
       waitingBytes += bytes;
+      answering.memory().holdOverhead(connection, result);
       answering.memory().hold(connection, bytes);
       if (queuedForFlush) {
         return;
@@ -198,6 +200,7 @@ public final class ClientStream {
         && bytes < MAX_BATCH_BYTES) {
       Result result = results.removeFirst();
       bytes += result.getSerializedSize();
+      answering.memory().releaseOverhead(connection, result);
       batch.addResults(result);
     }
     int count = batch.getResultsCount();

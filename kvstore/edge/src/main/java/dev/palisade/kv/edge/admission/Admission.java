@@ -10,6 +10,10 @@ import java.util.function.Function;
  * a share of the bytes, and a smaller share for large operations, so that one client's data does
  * not delay everybody else's in the log. A connection may have at most as many operations in flight
  * as it leaves free for the others. Thread-safe.
+ *
+ * <p>An operation is <i>late</i> if its caller has its answer, but the node still holds it, as the
+ * log does until a slow sync ends. It keeps its room. So that late operations do not keep out reads
+ * and renewals, which need no disk, these may use that room again, up to a quarter of the limits.
  */
 public final class Admission {
   private static final int SHARES = 4;
@@ -31,6 +35,10 @@ public final class Admission {
   private final Gauge operations = new Gauge("operations in flight");
   private final Gauge bytes = new Gauge("bytes in flight");
 
+  // These also count among those in flight.
+  private final Gauge lateOperations = new Gauge("late operations");
+  private final Gauge lateBytes = new Gauge("bytes of late operations");
+
   /**
    * Starts with nothing in flight.
    *
@@ -48,9 +56,23 @@ public final class Admission {
    * without a large operation in flight may exceed its share of these with one.
    */
   public boolean admit(Connection connection, long requestBytes) {
+    return admit(connection, requestBytes, 0, 0);
+  }
+
+  /** The same for an operation that writes nothing, which may use the room of late ones. */
+  public boolean admitRead(Connection connection, long requestBytes) {
+    return admit(
+        connection,
+        requestBytes,
+        Math.min(lateOperations.get(), maxOperations / SHARES),
+        Math.min(lateBytes.get(), maxBytes / SHARES));
+  }
+
+  private boolean admit(
+      Connection connection, long requestBytes, long extraOperations, long extraBytes) {
     long operationBytes = counted(requestBytes);
     Connection.Use use = useOf.apply(connection);
-    long left = maxOperations - operations.add(1);
+    long left = maxOperations + extraOperations - operations.add(1);
     if (use.operations.add(1) - 1 > left || left < 0) {
       operations.add(-1);
       use.operations.add(-1);
@@ -62,9 +84,9 @@ public final class Admission {
     // A busy connection is never idle, so what fits no share must pass beside its small operations.
     boolean fitsNoShare = large > maxBytes / SHARES;
     boolean isWithinShare =
-        (fitsNoShare || isWithin(ofConnection, operationBytes, SHARES))
-            && (large == 0 || isWithin(largeOfConnection, large, LARGE_SHARES));
-    if (bytes.add(operationBytes) > maxBytes || !isWithinShare) {
+        (fitsNoShare || isWithin(ofConnection, operationBytes, maxBytes / SHARES + extraBytes))
+            && (large == 0 || isWithin(largeOfConnection, large, maxBytes / LARGE_SHARES));
+    if (bytes.add(operationBytes) > maxBytes + extraBytes || !isWithinShare) {
       release(connection, operationBytes);
       return false;
     }
@@ -88,10 +110,26 @@ public final class Admission {
     use.largeBytes.add(-large(operationBytes));
   }
 
-  /** Checks at the end that everything admitted was released. */
+  /** An operation has become late; {@link #releaseLate} follows. */
+  public void keepLate(long requestBytes) {
+    lateOperations.add(1);
+    lateBytes.add(counted(requestBytes));
+  }
+
+  public void releaseLate(Connection connection, long requestBytes) {
+    lateOperations.add(-1);
+    lateBytes.add(-counted(requestBytes));
+    release(connection, requestBytes);
+  }
+
+  public boolean hasLate() {
+    return lateOperations.get() > 0;
+  }
+
+  /** Checks at the end that everything admitted was answered. */
   public void requireNone() {
-    long operationsLeft = operations.get();
-    long bytesLeft = bytes.get();
+    long operationsLeft = operations();
+    long bytesLeft = bytes.get() - lateBytes.get();
     Invariant.check(
         operationsLeft == 0,
         "every admitted operation must be released at the end: operations, bytes left",
@@ -109,16 +147,17 @@ public final class Admission {
     return Math.min(requestBytes, Math.max(FULLY_COUNTED_BYTES, maxBytes - maxBytes / SHARES));
   }
 
-  private boolean isWithin(long ofConnection, long operationBytes, int shares) {
-    return ofConnection <= maxBytes / shares || ofConnection == operationBytes;
+  private static boolean isWithin(long ofConnection, long operationBytes, long shareBytes) {
+    return ofConnection <= shareBytes || ofConnection == operationBytes;
   }
 
   private static long large(long operationBytes) {
     return operationBytes >= LARGE_BYTES ? operationBytes : 0;
   }
 
+  /** Those that have no answer yet. */
   public long operations() {
-    return operations.get();
+    return operations.get() - lateOperations.get();
   }
 
   public EdgeFigures.Share operationsShare() {
@@ -136,7 +175,8 @@ public final class Admission {
   public String refusal(Connection connection) {
     Connection.Use use = useOf.apply(connection);
     return "too much is in flight: "
-        + (operations.get() + " operations with " + bytes.get() + " bytes on this node;")
+        + (operations.get() + " operations with " + bytes.get() + " bytes on this node")
+        + (hasLate() ? ", of which " + lateOperations.get() + " have outlasted their calls;" : ";")
         + (" on this connection " + use.operations.get() + " operations with ")
         + (use.bytes.get() + " of " + maxBytes / SHARES + " bytes, and ")
         + (use.largeBytes.get() + " of " + maxBytes / LARGE_SHARES)

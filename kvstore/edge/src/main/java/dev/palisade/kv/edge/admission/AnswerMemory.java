@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.admission;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.proto.kv.Result;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class AnswerMemory {
   /** An answer up to this size counts as small. */
-  public static final long SMALL_BYTES = 16 << 10;
+  private static final long SMALL_BYTES = 16 << 10;
 
   /** Large answers leave a quarter of the memory to small ones. */
   private static final int LARGE_PARTS_OF_FOUR = 3;
@@ -55,9 +56,13 @@ public final class AnswerMemory {
     return new EdgeFigures.Share(heldBytes.get() + reservedBytes.get(), mostBytes);
   }
 
+  public static boolean isSmall(Result result) {
+    return result.getSerializedSize() + ListOverhead.of(result) <= SMALL_BYTES;
+  }
+
   /** Whether an answer to this connection may be built now. */
   public boolean hasRoom(Connection connection, boolean isSmall) {
-    if (connection.heldBytes() >= shareBytes()) {
+    if (connection.heldBytes() + (isSmall ? 0 : connection.overheadBytes()) >= shareBytes()) {
       return false;
     }
     long most = isSmall ? mostBytes : mostBytes / SHARES * LARGE_PARTS_OF_FOUR;
@@ -113,6 +118,33 @@ public final class AnswerMemory {
               .formatted(connection.heldBytes(), most));
     } else if (all > 2 * mostBytes) {
       connections.closeGreediest(2 * mostBytes);
+    }
+  }
+
+  /**
+   * Counts the {@link ListOverhead} of a result until it is serialized; {@link #releaseOverhead}
+   * follows. That of a large one only keeps out further large ones: it must not close a connection,
+   * or else a long list of short items could not be read.
+   */
+  public void holdOverhead(Connection connection, Result result) {
+    addOverhead(connection, result, 1);
+  }
+
+  public void releaseOverhead(Connection connection, Result result) {
+    addOverhead(connection, result, -1);
+  }
+
+  private void addOverhead(Connection connection, Result result, int sign) {
+    long bytes = sign * ListOverhead.of(result);
+    if (bytes == 0) {
+      return;
+    }
+    if (isSmall(result)) {
+      heldBytes.add(bytes);
+      connection.hold(bytes);
+    } else {
+      reservedBytes.add(bytes);
+      connection.addOverhead(bytes);
     }
   }
 

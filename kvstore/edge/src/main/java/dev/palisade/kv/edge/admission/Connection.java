@@ -22,6 +22,7 @@ public abstract class Connection {
 
   private final Gauge heldBytes = new Gauge("unread bytes of a connection");
   private final Gauge reservedBytes = new Gauge("reserved bytes of a connection");
+  private final Gauge overheadBytes = new Gauge("overhead of the lists of a connection");
   private final AtomicLong partialBytes = new AtomicLong();
   private final Gauge longReads = new Gauge("long reads of a connection");
   private final Use use = new Use();
@@ -274,6 +275,15 @@ public abstract class Connection {
     if (!wasIdle && allBytes() == 0) {
       wasIdle = true;
     }
+  }
+
+  /** The {@link ListOverhead} of its large answers that are not serialized yet. */
+  final long overheadBytes() {
+    return overheadBytes.get();
+  }
+
+  final void addOverhead(long bytes) {
+    overheadBytes.add(bytes);
   }
 
   /** Adds bytes for answers whose size is not known yet; returns what is reserved now. */

@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.AdmissionQueue;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.WorkClass;
 import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.wire.WireCommands;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.Error;
@@ -204,8 +205,13 @@ public final class Calls {
     Admission room = admission(kind);
     // Otherwise, a party with enough connections would leave the others no room to wait in.
     boolean mustYield = room.isNearlyFull() && queue.isCrowdedBy(answers.partyOf(reply), kind);
-    if (!mustYield && room.admit(connection, bytes)) {
+    boolean readsBesideLate = room.hasLate() && !WireCommands.isMutation(operation);
+    if (!mustYield
+        && (readsBesideLate ? room.admitRead(connection, bytes) : room.admit(connection, bytes))) {
       return true;
+    }
+    if (room.hasLate()) {
+      routing.replica().applier().sweepSoon();
     }
     queue.refused();
     long retryMillis = queue.retryMillis();

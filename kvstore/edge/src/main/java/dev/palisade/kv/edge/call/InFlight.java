@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * is first sends the answer.
  *
  * <p>O1: it is answered once, by the thread that claimed it. O2: the room that it took at its
- * admission is released with its answer.
+ * admission is released once it is answered, and neither the replica nor a reader keeps it.
  *
  * <p>If its caller wants no redirect, an operation that certainly changed nothing is postponed
  * instead of refused when the leader changes. Once a leader is known, a new {@code InFlight} takes
@@ -55,8 +55,11 @@ public abstract class InFlight implements QueuedOperation {
   /** From its arrival to the begin of this attempt. */
   private final long postponedNanos;
 
-  /** Kept for another attempt; null if the caller makes that itself. */
-  private final @Nullable Operation repeatable;
+  /**
+   * Kept for another attempt; null if the caller makes that itself. The thread that claims the
+   * operation takes it.
+   */
+  private @Nullable Operation repeatable;
 
   private final boolean isServedAnywhere;
 
@@ -80,6 +83,12 @@ public abstract class InFlight implements QueuedOperation {
   private @Nullable LongConsumer whenEnded;
 
   private boolean isInPipeline;
+
+  // Guarded by this.
+  private boolean isKept;
+
+  /** Where it still has room after its answer; null if it has none. */
+  private @Nullable Admission lateIn;
 
   /**
    * One of the operations that arrived together.
@@ -132,6 +141,7 @@ public abstract class InFlight implements QueuedOperation {
   public final void begin(List<PendingProposal<Outcome>> proposals) {
     long now = nowNanos();
     isInPipeline = true;
+    keep();
     times.begun(now);
     calls.began(this);
     counts().untilAdmitted().record(now - times.arrivedNanos);
@@ -146,9 +156,34 @@ public abstract class InFlight implements QueuedOperation {
    * further calls do nothing.
    */
   protected final void leavePipeline() {
+    waitOutsidePipeline();
+    letGo();
+  }
+
+  /** The replica keeps it until {@link #leavePipeline}, but has no work with it meanwhile. */
+  protected final void waitOutsidePipeline() {
     if (isInPipeline) {
       isInPipeline = false;
       calls.left(this, times.begunNanos());
+    }
+  }
+
+  /** It enters a queue from which its deadline does not remove it; {@link #letGo} follows. */
+  protected final synchronized void keep() {
+    isKept = true;
+  }
+
+  /** It has left that queue. Further calls do nothing. Keeps O2. */
+  protected final void letGo() {
+    Admission room;
+    synchronized (this) {
+      isKept = false;
+      room = lateIn;
+      lateIn = null;
+    }
+    if (room != null) {
+      room.releaseLate(connection(), bytes);
+      calls.delivered(connection(), workClass);
     }
   }
 
@@ -226,10 +261,11 @@ public abstract class InFlight implements QueuedOperation {
   public final void beginAgain(long nowNanos, List<PendingProposal<Outcome>> proposals) {
     if (isAbandoned() || deadlineNanos - nowNanos < 0) {
       endLate();
-    } else if (repeatable != null && claim()) {
+    } else if (repeatable instanceof Operation again && claim()) {
       stage.setPlain(ANSWERED);
+      repeatable = null;
       releaseRoom();
-      calls.take(repeatable, new Arrival(nowNanos, times.arrivedNanos, reply, proposals));
+      calls.take(again, new Arrival(nowNanos, times.arrivedNanos, reply, proposals));
     }
   }
 
@@ -378,9 +414,9 @@ public abstract class InFlight implements QueuedOperation {
       result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
     }
     releaseRoom();
-    if (repeatable != null
-        && result.hasError()
-        && calls.defer(repeatable, result.getError(), reply)) {
+    Operation again = repeatable;
+    repeatable = null; // The log may keep this object for long.
+    if (again != null && result.hasError() && calls.defer(again, result.getError(), reply)) {
       return;
     }
     noteLeases(result);
@@ -405,9 +441,19 @@ public abstract class InFlight implements QueuedOperation {
 
   /** Gives back the room that it took at its admission. Keeps O2. */
   protected void releaseRoom() {
-    admission().release(reply.connection(), bytes);
+    release(admission());
     if (whenEnded != null) {
       whenEnded.accept(nowNanos());
+    }
+  }
+
+  /** Gives back its room now, or when it is no longer kept. */
+  protected final synchronized void release(Admission room) {
+    if (isKept) {
+      room.keepLate(bytes);
+      lateIn = room;
+    } else {
+      room.release(reply.connection(), bytes);
     }
   }
 

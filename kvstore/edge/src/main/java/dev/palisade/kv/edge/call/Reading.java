@@ -56,7 +56,7 @@ public abstract class Reading extends InFlight implements PendingRead {
   protected void start(List<PendingProposal<Outcome>> proposals) {
     hasAskedLeader = true;
     if (acceptsFollower && !routing.leadership().isHere()) {
-      leavePipeline(); // The wait for another node is no work of this replica.
+      waitOutsidePipeline(); // The wait for another node is no work of this replica.
     }
     routing.replica().read(this);
   }

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.forward;
 
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.admission.ListOverhead;
 import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.forward.ForwardedAnswer;
 import dev.palisade.raft.NodeId;
@@ -149,6 +150,6 @@ final class FollowerRun {
   }
 
   private static long bytesOf(ForwardedAnswer answer) {
-    return ANSWER_OVERHEAD_BYTES + answer.getSerializedSize();
+    return ANSWER_OVERHEAD_BYTES + answer.getSerializedSize() + ListOverhead.of(answer.getResult());
   }
 }

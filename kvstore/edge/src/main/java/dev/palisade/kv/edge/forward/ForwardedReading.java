@@ -28,7 +28,7 @@ final class ForwardedReading extends ForwardedOperation {
 
   @Override
   protected void answered(Result result) {
-    if (!hasRoom(result.getSerializedSize() <= AnswerMemory.SMALL_BYTES)) {
+    if (!hasRoom(AnswerMemory.isSmall(result))) {
       end(WireErrors.answersWait());
     } else if (claim()) {
       answer(result.toBuilder());

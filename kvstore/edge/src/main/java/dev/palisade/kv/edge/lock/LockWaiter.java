@@ -88,8 +88,7 @@ abstract class LockWaiter extends Reading {
 
   @Override
   protected final void releaseRoom() {
-    Admission last = Objects.requireNonNull(room.getAndSet(null), "O2: it has room until it ends");
-    last.release(connection(), bytes());
+    release(Objects.requireNonNull(room.getAndSet(null), "O2: it has room until it ends"));
   }
 
   /** The same for the current state. Only the applying thread calls it. */

@@ -115,16 +115,22 @@ final class Lookup extends Reading {
     if (query instanceof Query.Get
         || (query instanceof Query.Range range && range.isOfSingleKeys())) {
       lookups.readKey(
-          () -> readHere(newestRevision), state()::view, new ScanRead(query, newestRevision));
+          () -> readHere(newestRevision), this::viewForReader, new ScanRead(query, newestRevision));
     } else {
       readHere(newestRevision);
     }
+  }
+
+  private StateView viewForReader() {
+    keep();
+    return state().view();
   }
 
   private void readHere(long newestRevision) {
     if (!(lookup.query() instanceof Query.Scan scan)) {
       read(state().read(lookup.query()), newestRevision, state()::view);
     } else if (!scan.isOfSingleKeys() || !readIfShort(scan, newestRevision)) {
+      keep();
       lookups.readLong(connection(), state().view(scan), new ScanRead(scan, newestRevision));
     }
   }
@@ -155,6 +161,7 @@ final class Lookup extends Reading {
 
   /** Most answers are short. Whether one is long shows only when it is there. */
   private void read(Query.Answer found, long newestRevision, Supplier<StateView> view) {
+    letGo();
     if (needsWholeList && found instanceof Query.Answer.FencesListed page && page.more()) {
       end(EarlyRequests.listTooLong());
       return;
@@ -171,7 +178,7 @@ final class Lookup extends Reading {
       answer(
           Result.newBuilder()
               .setError(WireErrors.overloaded("too many long answers are under way")));
-    } else if (built.getSerializedSize() > AnswerMemory.SMALL_BYTES && !hasRoom(false)) {
+    } else if (!AnswerMemory.isSmall(built) && !hasRoom(false)) {
       answer(Result.newBuilder().setError(WireErrors.answersWait()));
     } else {
       if (caller != null) {
@@ -204,6 +211,7 @@ final class Lookup extends Reading {
       } catch (OutOfTime late) {
         endLate();
       }
+      letGo();
       lookups.longReadEnded();
     }
 
@@ -217,6 +225,7 @@ final class Lookup extends Reading {
 
     @Override
     public void failed(String why) {
+      letGo();
       end(WireErrors.overloaded(why));
       lookups.longReadEnded();
     }

@@ -14,7 +14,8 @@ public enum HeapUse {
   CACHES,
   /**
    * Its index, 32 bytes for each entry since the last snapshot and for 220,000 before it, and 4 MiB
-   * of its newest records.
+   * of its newest records. Those that wait for the disk count as {@link #MESSAGES} at a leader, and
+   * as {@link #FORWARDED} at a follower.
    */
   LOG,
   /** With TLS; without it, one takes two thirds. */
@@ -26,7 +27,7 @@ public enum HeapUse {
   OTHER,
   /** Requests in flight or waiting for room, and unread answers. */
   MESSAGES,
-  /** Frames of other nodes, and answers for two followers. */
+  /** Frames of other nodes, and answers for two followers or entries that wait for the disk. */
   FORWARDED,
   /** One turn: five copies of the largest request, or a wide deletion and its scratch store. */
   APPLIER,
