@@ -54,6 +54,7 @@ class CleanSeedsTest {
         "ETCD_OPERATIONS",
         "GRAY",
         "LASTING",
+        "MEMORY",
         "STARVED",
         "ZONES",
         "ENDURANCE",

@@ -3,6 +3,11 @@ package dev.palisade.cli.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.memory.Budget;
+import dev.palisade.kv.server.memory.HeapUse;
+import dev.palisade.kv.server.memory.MemoryPlan;
+import dev.palisade.kv.server.memory.ProcessMemory;
+import dev.palisade.sim.memory.SmallNode;
 import dev.palisade.sim.world.Pins;
 import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.ServerSettings;
@@ -14,6 +19,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,5 +59,29 @@ class SimulatedDefaultsTest {
     assertThat(Settings.steady().snapshots()).isEqualTo(server.storage().snapshots());
     assertThat(Reactions.DEFAULT.evictAfterNanos())
         .isEqualTo(server.failures().evictAfterSeconds() * 1_000_000_000L);
+  }
+
+  @Test
+  void aSmallNodeHasAPartOfEachBudgetOfTheSmallestServer() {
+    Properties size = new Properties();
+    size.setProperty("palisade.memory.mib", "384");
+    MemoryPlan plan = MemoryPlan.of(ProcessMemory.of(212L << 20, 52L << 20, size), Map.of());
+
+    assertThat(
+            LongStream.of(
+                    SmallNode.CALLS,
+                    SmallNode.IN_FLIGHT_OPERATIONS,
+                    SmallNode.IN_FLIGHT_BYTES,
+                    SmallNode.OPEN_REQUEST_BYTES,
+                    SmallNode.ANSWER_BYTES,
+                    SmallNode.FORWARDED_BYTES)
+                .map(each -> each * SmallNode.DIVISOR))
+        .containsExactly(
+            plan.get(Budget.CALLS),
+            plan.get(Budget.IN_FLIGHT_OPERATIONS),
+            plan.get(Budget.IN_FLIGHT_BYTES),
+            plan.get(Budget.OPEN_REQUEST_BYTES),
+            plan.get(Budget.ANSWER_BYTES),
+            HeapUse.FORWARDED.bytes(plan));
   }
 }
