@@ -19,7 +19,7 @@ class MemoryOfCallsTest {
 
   /** Slow syncs with callers that retry, and bursts of lists of leases. */
   @ParameterizedTest
-  @CsvSource({"50, native put", "48, etcd leases"})
+  @CsvSource({"50, native put", "83, etcd leases"})
   void aCrowdIsLateOrRefusedAndThenServed(long seed, String kind) {
     RunReport run = Runs.of(seed, Profile.MEMORY);
 

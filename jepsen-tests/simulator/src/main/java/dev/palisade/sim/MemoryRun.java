@@ -64,7 +64,7 @@ final class MemoryRun {
                 && world.oracles().applied().featureLevel() == FeatureLevel.newest());
     crowd.fill(Objects.requireNonNull(world.leader()));
     phases.await("the leases and keys of the crowd", crowd::isFilled);
-    MemoryOracle oracle = new MemoryOracle(world, crowd.lists());
+    MemoryOracle oracle = new MemoryOracle(world, crowd);
     oracle.begin();
     slowDown();
     crowd.begin(plan.chaosNanos(), oracle);

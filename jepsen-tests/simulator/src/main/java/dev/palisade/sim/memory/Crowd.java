@@ -52,7 +52,11 @@ public final class Crowd {
     world.trace().remark(this::toString);
   }
 
-  public boolean lists() {
+  boolean onlyLists() {
+    return kinds.stream().allMatch(Kind::isList);
+  }
+
+  boolean lists() {
     return kinds.stream().anyMatch(Kind::isList);
   }
 
@@ -138,7 +142,7 @@ public final class Crowd {
 
   @Override
   public String toString() {
-    return "a crowd calls %s with a timeout of %d ms; %s"
-        .formatted(kinds, timeoutNanos / MILLI, requests);
+    return "a crowd calls %s with a timeout of %d ms, and reads after %d ms; %s"
+        .formatted(kinds, timeoutNanos / MILLI, readsAfterNanos / MILLI, requests);
   }
 }

@@ -23,9 +23,9 @@ public final class MemoryOracle {
   private final long idleBytes;
 
   /** Create it while no call is open. */
-  public MemoryOracle(World world, boolean hasLongAnswers) {
+  public MemoryOracle(World world, Crowd crowd) {
     this.world = world;
-    plannedBytes = SmallNode.BYTES_FOR_REQUESTS + (hasLongAnswers ? SmallNode.ANSWER_BYTES : 0);
+    plannedBytes = SmallNode.plannedBytes(crowd, world.nodes().size());
     idleBytes = world.nodes().stream().mapToLong(MemoryOracle::bytesOf).max().orElse(0);
   }
 

@@ -27,16 +27,17 @@ public final class SmallNode {
 
   private static final long RECORD_BYTES = WalOptions.DEFAULT_TAIL_CACHE_BYTES / DIVISOR;
 
-  /** What the plan has for calls and their requests, without answers. */
-  static final long BYTES_FOR_REQUESTS =
-      3_500L * CALLS
-          + 250 * IN_FLIGHT_OPERATIONS
-          + IN_FLIGHT_BYTES
-          + OPEN_REQUEST_BYTES
-          + RECORD_BYTES
-          + FORWARDED_BYTES;
-
   private SmallNode() {}
+
+  /** The budgets that this crowd can use; one that only lists has no large requests. */
+  static long plannedBytes(Crowd crowd, int nodes) {
+    long bytes = 3_500L * CALLS + 250 * IN_FLIGHT_OPERATIONS + RECORD_BYTES;
+    bytes += crowd.lists() ? ANSWER_BYTES : 0;
+    if (crowd.onlyLists()) {
+      return bytes + (nodes > 1 ? FORWARDED_BYTES : 0);
+    }
+    return bytes + IN_FLIGHT_BYTES + OPEN_REQUEST_BYTES + FORWARDED_BYTES;
+  }
 
   public static Settings cluster(int nodes) {
     CoreConfig.Limits usual = CoreConfig.Limits.DEFAULT;
