@@ -51,6 +51,9 @@ class HungFollowerTest {
 
     assertThat(errors.subList(0, 10)).containsOnly(ErrorCode.DEADLINE);
     assertThat(errors.subList(10, 12)).containsOnly(ErrorCode.OVERLOADED);
+    hung.applierSignals = 0;
+    hung.call(get(1, "a"));
+    assertThat(hung.applierSignals).as("a refusal asks for the turn that drops them").isOne();
     cluster.until(() -> hung.edge.figures().operations().used() == 0);
   }
 }

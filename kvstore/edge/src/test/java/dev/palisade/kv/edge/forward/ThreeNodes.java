@@ -181,6 +181,7 @@ final class ThreeNodes implements TimeSource {
     boolean applies = true;
     boolean syncs = true;
     boolean forwards = true;
+    int applierSignals;
 
     /** Which of its messages of Raft arrive. */
     Predicate<Message> sends = _ -> true;
@@ -208,7 +209,7 @@ final class ThreeNodes implements TimeSource {
                   featureLevel,
                   this::carry,
                   ThreeNodes.this,
-                  new Replica.Signals(nothing, nothing, nothing, nothing),
+                  new Replica.Signals(nothing, nothing, () -> applierSignals++, nothing),
                   this,
                   500,
                   id.value()));
