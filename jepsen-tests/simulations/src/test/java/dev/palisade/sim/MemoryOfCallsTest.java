@@ -19,12 +19,13 @@ class MemoryOfCallsTest {
 
   /** Slow syncs with callers that retry, and bursts of lists of leases. */
   @ParameterizedTest
-  @CsvSource({"50, native put", "83, etcd leases"})
-  void aCrowdIsLateOrRefusedAndThenServed(long seed, String kind) {
+  @CsvSource({"50, late or refused", "83, etcd leases"})
+  void aCrowdIsServedOrRefusedWithinThePlan(long seed, String kind) {
     RunReport run = Runs.of(seed, Profile.MEMORY);
 
     Runs.assertClean(run);
-    assertThat(run.operationKinds()).containsKeys(kind, "late or refused");
+    assertThat(run.operationKinds())
+        .hasEntrySatisfying(kind, count -> assertThat(count).isGreaterThan(100));
   }
 
   @Test
