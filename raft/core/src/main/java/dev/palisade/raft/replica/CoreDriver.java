@@ -117,7 +117,7 @@ final class CoreDriver<R> {
     snapshotter = actors.snapshotter();
     keepLogBytes = parts.snapshotOptions().keepLogBytes();
     self = parts.config().self();
-    receivedEntries = new ReceivedEntries(wal, clock, listener);
+    receivedEntries = new ReceivedEntries(wal, clock, listener, parts.config().limits());
     entries = new EntryMaker(wal, clock, parts.stateMachine().needsWallClock());
     audit = new StateComparer(self, parts.compareEveryNanos(), this::proposeOwn, listener);
     levels = new FeatureLevels(self, parts.featureLevel());
@@ -226,6 +226,7 @@ final class CoreDriver<R> {
 
   private void handle(Inbox.Input input) {
     switch (input) {
+      case Inbox.Input.Incoming(_, _, var sent) when receivedEntries.lacksRoomFor(sent) -> {}
       case Inbox.Input.Incoming(var from, var message, var sent) -> {
         if (receivedEntries.contradictionIn(from, message, sent) instanceof EntryId wrong) {
           step(new Event.Contradicted(from, wrong));

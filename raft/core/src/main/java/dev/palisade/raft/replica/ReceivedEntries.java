@@ -3,6 +3,7 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.HybridClock;
+import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -16,10 +17,19 @@ final class ReceivedEntries {
   private final HybridClock clock;
   private final ReplicaListener listener;
 
-  ReceivedEntries(Wal wal, HybridClock clock, ReplicaListener listener) {
+  /** More than one leader sends ahead, so only the entries of several terms reach it. */
+  private final long mostStagedBytes;
+
+  ReceivedEntries(Wal wal, HybridClock clock, ReplicaListener listener, CoreConfig.Limits limits) {
+    mostStagedBytes = limits.inflightBytes() + limits.appendBytes();
     this.wal = wal;
     this.clock = clock;
     this.listener = listener;
+  }
+
+  /** Whether too much waits in memory for the disk. The leader repeats what is dropped. */
+  boolean lacksRoomFor(EntryBatch sent) {
+    return !sent.records().isEmpty() && wal.stagedBytes() >= mostStagedBytes;
   }
 
   /**
