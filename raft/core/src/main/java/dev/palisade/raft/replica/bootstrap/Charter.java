@@ -2,6 +2,7 @@ package dev.palisade.raft.replica.bootstrap;
 
 import dev.palisade.raft.Membership;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the founders of a cluster must have in common.
@@ -19,8 +20,21 @@ public record Charter(Membership members, String token, String fingerprint) {
         && equals(new Charter(other.members, token, other.fingerprint));
   }
 
-  /** How a peer's charter differs from this one, as the words that follow its address. */
-  String differenceOf(Charter other) {
+  boolean admits(@Nullable Charter other) {
+    return equals(other);
+  }
+
+  /**
+   * How a peer's charter differs from this one, as the words that follow its address; null if it
+   * does not.
+   */
+  @Nullable String differenceOf(@Nullable Charter other) {
+    if (other == null) {
+      return "was restored, or began with other settings";
+    }
+    if (admits(other)) {
+      return null;
+    }
     if (!fingerprint.equals(other.fingerprint)) {
       return "began with %s, but this node with %s".formatted(other.data(), data());
     }

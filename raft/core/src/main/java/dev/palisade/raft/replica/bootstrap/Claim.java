@@ -5,11 +5,12 @@ import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,79 +24,110 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Claim {
+  static final String NO_CLUSTER =
+      "no member with data answers. If all are empty, start them without join=true and initial-cluster-state=existing, so that they can restore or found their cluster";
+
   /** A new member waits this long for all answers, and then applies for another id. */
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
-  private final Applicant own;
-  private boolean applies;
-  private @Nullable Long addedSinceNanos;
-  private String obstacle = "";
+  /** It only moves down this list. */
+  private sealed interface Phase {
+    /** It may still take an id that exists. */
+    record Looking() implements Phase {}
 
-  Claim(Applicant own) {
+    /** The cluster has an id for it that has no name, but not all members have answered. */
+    record Added(long sinceNanos) implements Phase {}
+
+    /** It asks for a new id. */
+    record Applying() implements Phase {}
+  }
+
+  /**
+   * @param obstacle why it waits, if it does
+   */
+  private record Step(Decision decision, Phase next, String obstacle) {}
+
+  private final Applicant own;
+  private final PeerAnswers answers;
+  private Step last = new Step(new Decision.Wait(), new Phase.Looking(), "");
+
+  Claim(Applicant own, PeerAnswers answers) {
     this.own = own;
+    this.answers = answers;
   }
 
   @Nullable Applicant applicant() {
-    return applies ? own : null;
+    return last.next() instanceof Phase.Applying ? own : null;
   }
 
-  /** Why the last decision was to wait. */
-  String obstacle() {
-    return obstacle;
+  /** Why the last decision was to wait, and which peers do not answer. */
+  List<String> obstacles() {
+    List<String> all = new ArrayList<>(answers.failures());
+    if (last.decision() instanceof Decision.Wait && !last.obstacle().isEmpty()) {
+      all.addFirst(last.obstacle());
+    }
+    return all;
   }
 
   /**
    * @param running not empty
-   * @param answers of all peers, by address
-   * @param vote null unless this node is a founder
+   * @param state what this node answers to its peers
    */
-  Decision decide(
-      List<Running> running,
-      Map<String, PeerState> answers,
-      @Nullable Founding vote,
-      long nowNanos) {
-    for (Running peer : running) {
-      NodeId granted = peer.grants().get(own.ticket()); // Keeps C2.
-      if (granted != null && peer.members().isMember(granted)) {
-        return peer.joinAs(granted);
-      }
-    }
+  Decision decide(List<Running> running, PeerState state, long nowNanos) {
+    last = choose(last.next(), running, state, nowNanos);
+    return last.decision();
+  }
+
+  /** Changes nothing. */
+  private Step choose(Phase phase, List<Running> running, PeerState state, long nowNanos) {
     Running newest =
         Collections.max(
             running,
             Comparator.comparingInt((Running each) -> each.members().retired().size())
                 .thenComparingInt(each -> each.idAt(own.address())));
-    obstacle = obstacleIn(newest.members(), answers);
+    String obstacle = obstacleIn(newest.members());
+    for (Running peer : running) {
+      NodeId granted = peer.grants().get(own.ticket()); // Keeps C2.
+      if (granted != null && peer.members().isMember(granted)) {
+        return new Step(peer.joinAs(granted), phase, obstacle);
+      }
+    }
+    Decision wait = new Decision.Wait();
     int id = newest.idAt(own.address());
-    if (id == 0 || applies) {
-      return new Decision.Wait();
+    if (id == 0 || phase instanceof Phase.Applying) {
+      return new Step(wait, phase, obstacle);
     }
     NodeId self = new NodeId(id);
     boolean isUnused =
         running.stream()
             .noneMatch(each -> each.haveRun().contains(self) || each.members().isRetired(self));
-    boolean haveAllAnswered =
-        newest.members().addresses().values().stream()
-            .allMatch(
-                each -> isEmpty(each, answers) || answers.get(each.peer()) instanceof Running);
-    if (isUnused
-        && vote != null
-        && vote.promised() > 0
-        && vote.node().equals(self)
-        && vote.charter().equals(newest.charter())) {
-      obstacle = "this founder enters its cluster when all members answer";
-      return haveAllAnswered
-          ? new Decision.Start(
-              new Identity(newest.clusterId(), self, vote.charter().members(), vote.charter()))
-          : new Decision.Wait();
+    boolean haveAllAnswered = haveAllAnswered(newest.members());
+    if (isUnused && state instanceof Founding vote && hasFounded(vote, self, newest)) {
+      Identity founder =
+          new Identity(newest.clusterId(), self, vote.charter().members(), vote.charter());
+      return new Step(
+          haveAllAnswered ? new Decision.Start(founder) : wait,
+          phase,
+          "this founder enters its cluster when all members answer");
     }
     if (isUnused && running.stream().noneMatch(each -> hasName(each.members(), self))) {
-      addedSinceNanos = addedSinceNanos == null ? nowNanos : addedSinceNanos;
-      applies = nowNanos - addedSinceNanos >= PATIENCE_NANOS && !haveAllAnswered;
-      return haveAllAnswered ? newest.joinAs(self) : new Decision.Wait();
+      Phase.Added added = phase instanceof Phase.Added before ? before : new Phase.Added(nowNanos);
+      if (haveAllAnswered || nowNanos - added.sinceNanos() < PATIENCE_NANOS) {
+        return new Step(haveAllAnswered ? newest.joinAs(self) : wait, added, obstacle);
+      }
     }
-    applies = true;
-    return new Decision.Wait();
+    return new Step(wait, new Phase.Applying(), obstacle);
+  }
+
+  private boolean haveAllAnswered(Membership members) {
+    return members.addresses().values().stream()
+        .allMatch(each -> isEmpty(each) || answers.of(each.peer()) instanceof Running);
+  }
+
+  private static boolean hasFounded(Founding vote, NodeId self, Running cluster) {
+    return vote.promised() > 0
+        && vote.node().equals(self)
+        && vote.charter().equals(cluster.charter());
   }
 
   private static boolean hasName(Membership members, NodeId node) {
@@ -103,11 +135,11 @@ final class Claim {
         && !(members.profileOf(node) instanceof MemberProfile profile && profile.name().isEmpty());
   }
 
-  private String obstacleIn(Membership members, Map<String, PeerState> answers) {
+  private String obstacleIn(Membership members) {
     List<String> empty =
         members.voters().stream()
             .map(members.addresses()::get)
-            .filter(each -> each != null && isEmpty(each, answers))
+            .filter(each -> each != null && isEmpty(each))
             .map(MemberAddress::peer)
             .toList();
     if (2 * empty.size() >= members.voters().size()) {
@@ -122,10 +154,10 @@ final class Claim {
         .formatted(own.name());
   }
 
-  private boolean isEmpty(MemberAddress member, Map<String, PeerState> answers) {
-    PeerState state = answers.get(member.peer());
+  private boolean isEmpty(MemberAddress member) {
+    PeerState state = answers.of(member.peer());
     return member.overlaps(own.address())
         || state instanceof Founding
-        || new PeerState.Preparing(false).equals(state);
+        || new Preparing(false).equals(state);
   }
 }

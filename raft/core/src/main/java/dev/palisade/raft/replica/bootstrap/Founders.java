@@ -1,0 +1,102 @@
+package dev.palisade.raft.replica.bootstrap;
+
+import dev.palisade.raft.replica.bootstrap.PeerState.Foreign;
+import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
+import dev.palisade.raft.replica.bootstrap.PeerState.Running;
+import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** One founder among the others: whose votes count, and what forbids an empty cluster. */
+final class Founders {
+  private final PeerAnswers answers;
+  private final IdAgreement agreement;
+
+  Founders(PeerAnswers answers, IdAgreement agreement) {
+    this.answers = answers;
+    this.agreement = agreement;
+  }
+
+  IdAgreement agreement() {
+    return agreement;
+  }
+
+  Charter charter() {
+    return agreement.vote().charter();
+  }
+
+  /** The votes of the peers with this node's charter. */
+  List<Founding> votes() {
+    return answers.all(Founding.class).filter(each -> charter().admits(each.charter())).toList();
+  }
+
+  boolean haveAllCome() {
+    return votes().size() >= answers.listed().size();
+  }
+
+  /** A new token for the same members asks for a new cluster, once that peer's has stopped. */
+  boolean replaces(Running peer) {
+    return peer.charter() instanceof Charter other && charter().differsOnlyInToken(other);
+  }
+
+  /** How long this node waits for the peers that have not answered. */
+  long patienceNanos() {
+    boolean mayHearMore = isDialledAlone() || answers.all(Silent.class).anyMatch(Silent::mayRun);
+    return mayHearMore && !charter().hasData()
+        ? Newcomer.LONG_PATIENCE_NANOS
+        : Newcomer.PATIENCE_NANOS;
+  }
+
+  /**
+   * Keeps N4.
+   *
+   * @param mayHaveRestored the peers that are no obstacle as founders with data
+   */
+  boolean wouldHideData(List<String> mayHaveRestored, long nowNanos) {
+    return !charter().hasData()
+        && answers.peers().stream().anyMatch(peer -> mayHaveData(peer, mayHaveRestored, nowNanos));
+  }
+
+  /** Votes, and starts once the id is chosen. */
+  Decision vote(long nowNanos) {
+    OptionalLong id = agreement.step(votes(), nowNanos);
+    return id.isEmpty()
+        ? new Decision.Wait()
+        : new Decision.Start(
+            new Identity(id.getAsLong(), agreement.vote().node(), charter().members(), charter()));
+  }
+
+  List<String> obstacles() {
+    List<String> all =
+        new ArrayList<>(
+            answers.obstacles(
+                state ->
+                    charter()
+                        .differenceOf(
+                            state instanceof Running running
+                                ? running.charter()
+                                : ((Founding) state).charter())));
+    if (isDialledAlone() && answers.peers().isEmpty()) {
+      all.add(
+          "an unknown program connects to the port for peers; if this node was a member of its cluster, stop the node before it founds an empty one");
+    }
+    return all;
+  }
+
+  private boolean mayHaveData(String peer, List<String> mayHaveRestored, long nowNanos) {
+    return switch (answers.of(peer)) {
+      case null -> false;
+      case Silent _ -> answers.hasJustCalled(peer, nowNanos);
+      case Foreign _ -> true;
+      case Preparing(var hasData) -> hasData;
+      case Founding founding -> founding.charter().hasData() && !mayHaveRestored.contains(peer);
+      case Running running -> answers.listed().contains(peer) || replaces(running);
+    };
+  }
+
+  private boolean isDialledAlone() {
+    return answers.mustListen(charter().hasData()) && answers.wasDialled();
+  }
+}

@@ -1,0 +1,68 @@
+package dev.palisade.raft.replica.bootstrap;
+
+import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Running;
+import java.util.List;
+
+/** A founder that needs only a majority, and enters the cluster that others have begun. */
+final class PlainFounder implements Mode {
+  private final PeerAnswers answers;
+  private final Founders founders;
+  private final Admission admission;
+
+  /** Whether voting begins only when all members have come. */
+  private final boolean needsAll;
+
+  PlainFounder(PeerAnswers answers, Founders founders, boolean needsAll) {
+    this.answers = answers;
+    this.founders = founders;
+    this.needsAll = needsAll;
+    admission = new Admission(answers);
+  }
+
+  Founders founders() {
+    return founders;
+  }
+
+  @Override
+  public Founding state() {
+    return founders.agreement().vote();
+  }
+
+  /** Other data makes another cluster. */
+  @Override
+  public boolean concerns(Running peer) {
+    return founders.charter().admits(peer.charter())
+        || (!hasData() && peer.idAt(answers.own()) > 0 && !founders.replaces(peer));
+  }
+
+  @Override
+  public boolean asksMembersOf(Running peer) {
+    return concerns(peer) || founders.replaces(peer);
+  }
+
+  @Override
+  public Decision decide(List<Running> running, long nowNanos) {
+    if (!running.isEmpty()) {
+      return admission.decide(running, founders.charter(), nowNanos);
+    }
+    admission.noPeerRuns(nowNanos);
+    boolean mayVote = hasQuorum() && !founders.wouldHideData(List.of(), nowNanos);
+    return admission.hasAskedEnough(mayVote, hasData(), founders.patienceNanos(), nowNanos)
+        ? founders.vote(nowNanos)
+        : new Decision.Wait();
+  }
+
+  @Override
+  public List<String> obstacles(List<Running> running) {
+    return admission.isRefusing() ? List.of() : founders.obstacles();
+  }
+
+  private boolean hasQuorum() {
+    List<Founding> votes = founders.votes();
+    boolean hasVotingBegun =
+        state().promised() > 0 || votes.stream().anyMatch(each -> each.promised() > 0);
+    return founders.agreement().hasMajorityWith(votes)
+        && (!needsAll || hasVotingBegun || founders.haveAllCome());
+  }
+}
