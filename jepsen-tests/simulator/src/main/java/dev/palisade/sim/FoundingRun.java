@@ -1,7 +1,6 @@
 package dev.palisade.sim;
 
 import dev.palisade.sim.founding.FoundingTrial;
-import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Scheduler;
 import dev.palisade.sim.world.Trace;
 import java.util.Map;
@@ -23,11 +22,10 @@ final class FoundingRun {
             trace,
             () -> {
               for (int i = 0; i < TRIALS; i++) {
-                new FoundingTrial(scheduler, trace, Rng.of(scenario.seed(), "founding " + i)).run();
+                new FoundingTrial(scheduler, trace, scenario.seed(), "founding " + i).run();
               }
               for (int i = 0; i < TRIALS; i++) {
-                new FoundingTrial(scheduler, trace, Rng.of(scenario.seed(), "backup " + i))
-                    .runWithBackup();
+                new FoundingTrial(scheduler, trace, scenario.seed(), "backup " + i).runWithBackup();
               }
             });
     return new RunReport(

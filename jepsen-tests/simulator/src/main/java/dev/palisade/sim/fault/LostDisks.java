@@ -16,6 +16,7 @@ import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
+import dev.palisade.sim.world.StaleNames;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes disks out of machines, puts old ones back, and starts empty twins that no peer can dial.
  * Each disk is a {@link SimNode}. Nobody requests a change of the members. The first machine keeps
- * its disk unless there is an archive. Not thread-safe.
+ * its disk unless there is an archive. For empty processes, names may lead to other machines. Not
+ * thread-safe.
  */
 public final class LostDisks {
   /** How many ids the leaders can give. */
@@ -41,6 +43,7 @@ public final class LostDisks {
 
   private final World world;
   private final Rng rng;
+  private final StaleNames names;
   private final Charter charter;
   private final boolean hasArchive;
 
@@ -57,6 +60,7 @@ public final class LostDisks {
   public LostDisks(World world) {
     this.world = world;
     rng = Rng.of(world.seed(), "lost disks");
+    names = new StaleNames(world.scheduler(), world.trace(), Rng.of(world.seed(), "names"));
     hasArchive = rng.chance(0.5);
     isOneAtATime = rng.chance(0.6);
     world.nodes().forEach(node -> node.install(FeatureLevel.newest()));
@@ -145,6 +149,7 @@ public final class LostDisks {
               .findFirst()
               .orElse(machine);
     }
+    names.move(machines.stream().map(each -> each.address.peer()).toList(), faultsUntilNanos);
     int kind = rng.below(10);
     if (kind < 2 || ++emptyStarts > MOST_EMPTY_STARTS) {
       machine.insert(rng.pick(machine.disks));
@@ -170,6 +175,9 @@ public final class LostDisks {
     return Objects.requireNonNullElse(world.oracles().applied().membership(), world.membership());
   }
 
+  /** It lasts until a question fails, or the machine gets another disk. */
+  private record Connection(Machine to, int stops) {}
+
   /** It runs either the node of a disk, or an empty process. */
   private final class Machine {
     private final NodeId founder;
@@ -180,6 +188,7 @@ public final class LostDisks {
 
     private @Nullable SimNode disk;
     private @Nullable EmptyProcess empty;
+    private int stops;
 
     Machine(NodeId founder, MemberAddress address) {
       this.founder = founder;
@@ -234,22 +243,27 @@ public final class LostDisks {
                   hasArchive
                       ? new ArchiveCheck(() -> List.of("archive"), "")
                       : ArchiveCheck.none());
+      TreeMap<String, Connection> connections = new TreeMap<>();
       return new EmptyProcess(
           world,
           rng,
           newcomer,
-          (peer, applicant, answer) -> ask(isTwin, peer, applicant, answer),
+          (peer, applicant, answer) -> ask(isTwin, connections, peer, applicant, answer),
           isTwin ? LostDisks.this::take : this::run);
     }
 
     /** An empty process has the links of the machine's newest disk; a twin reaches all. */
     private void ask(
-        boolean isTwin, String peer, @Nullable Applicant applicant, Consumer<PeerState> answer) {
+        boolean isTwin,
+        TreeMap<String, Connection> connections,
+        String peer,
+        @Nullable Applicant applicant,
+        Consumer<PeerState> answer) {
       Machine other =
-          machines.stream()
-              .filter(each -> each.address.peer().equals(peer))
-              .findFirst()
-              .orElseThrow();
+          connections.get(peer) instanceof Connection open && open.stops == open.to.stops
+              ? open.to
+              : resolve(peer);
+      connections.put(peer, new Connection(other, other.stops));
       boolean connects =
           isTwin || world.network().connects(disks.getLast().id(), other.disks.getLast().id());
       if (connects && other.empty != null) {
@@ -257,12 +271,22 @@ public final class LostDisks {
       } else if (connects && other.disk instanceof SimNode node && node.isRunning()) {
         node.deliver(() -> answer.accept(node.describe(charter, applicant)));
       } else {
+        connections.remove(peer);
         answer.accept(new PeerState.Silent("no connection", false));
       }
     }
 
+    private Machine resolve(String name) {
+      String found = names.resolve(address.peer(), name);
+      return machines.stream()
+          .filter(each -> each.address.peer().equals(found))
+          .findFirst()
+          .orElseThrow();
+    }
+
     private void stop(String why) {
       world.trace().note(address.peer() + " " + why);
+      stops++;
       if (disk != null) {
         disk.takeAway();
         disk = null;

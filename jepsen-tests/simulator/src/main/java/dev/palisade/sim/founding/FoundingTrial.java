@@ -10,6 +10,7 @@ import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Scheduler;
+import dev.palisade.sim.world.StaleNames;
 import dev.palisade.sim.world.Trace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class FoundingTrial {
   final Trace trace;
   final Rng rng;
   final FoundingOracle oracle;
+  final StaleNames names;
   final boolean needsAll;
 
   /** Null unless the cluster replaces lost members. */
@@ -45,10 +47,11 @@ public final class FoundingTrial {
 
   private int lastId;
 
-  public FoundingTrial(Scheduler scheduler, Trace trace, Rng rng) {
+  public FoundingTrial(Scheduler scheduler, Trace trace, long seed, String name) {
     this.scheduler = scheduler;
     this.trace = trace;
-    this.rng = rng;
+    rng = Rng.of(seed, name);
+    names = new StaleNames(scheduler, trace, Rng.of(seed, "names of " + name));
     lastId = rng.pick(List.of(1, 2, 3, 3, 3, 4, 5));
     charter = new Charter(votersUpTo(lastId), "", rng.pick(List.of("", "data")));
     oracle = new FoundingOracle(charter);
@@ -74,7 +77,10 @@ public final class FoundingTrial {
     hosts.forEach(Host::wipe);
   }
 
-  /** The beginning of a cluster that replaces lost members: empty, or from the newest archive. */
+  /**
+   * A cluster that replaces lost members begins empty, or from the newest archive. Then it loses
+   * some of its disks.
+   */
   public void runWithBackup() {
     charter.members().addresses().values().forEach(address -> hosts.add(new Host(this, address)));
     ArchiveCheck.Target archives = () -> List.of("older", "data");
@@ -82,6 +88,7 @@ public final class FoundingTrial {
         () -> {
           throw new IOException("timed out");
         };
+    moveNames(scheduler.nowNanos() + 15 * SECOND);
     switch (rng.below(4)) {
       case 0 -> startEmpty(hosts, archives, "");
       case 1 -> startEmpty(hosts, archives, "older");
@@ -95,7 +102,23 @@ public final class FoundingTrial {
     beginFaults();
     startEmpty(hosts, charter.hasData() ? archives : List::of, charter.fingerprint());
     await("all founders run", () -> hosts.stream().allMatch(Host::hasNode));
+    settle();
+    restartWithFewerDisks();
     hosts.forEach(Host::wipe);
+  }
+
+  /** All machines restart, and at least one keeps its disk. The oracle allows no other cluster. */
+  private void restartWithFewerDisks() {
+    Host survivor = rng.pick(hosts);
+    beginFaults();
+    for (Host host : hosts) {
+      if (host.equals(survivor) || rng.chance(0.3)) {
+        host.restartAfter(rng.between(0, 30 * SECOND));
+      } else {
+        host.found(new Charter(charter.members(), "", ""), firstIdOf(host));
+      }
+    }
+    pass(30 * SECOND);
   }
 
   private void startEmpty(List<Host> some, ArchiveCheck.Target target, String chosen) {
@@ -188,7 +211,7 @@ public final class FoundingTrial {
     return rng.between(0, hasFaults() ? 6 * SECOND : SECOND);
   }
 
-  /** Null if a message to this address is lost. */
+  /** Null if a message to the machine with this address is lost. */
   @Nullable Host reach(Host from, String peer) {
     long period = scheduler.nowNanos() / (7 * SECOND);
     boolean isCut =
@@ -205,11 +228,17 @@ public final class FoundingTrial {
   private void beginFaults() {
     faultsUntil = scheduler.nowNanos() + rng.between(0, 60 * SECOND);
     partition = rng.next();
+    moveNames(faultsUntil);
+  }
+
+  private void moveNames(long untilNanos) {
+    names.move(hosts.stream().map(host -> host.address.peer()).toList(), untilNanos);
   }
 
   /** Afterwards all nodes are up, and have each other on their rosters. */
   private void settle() {
     faultsUntil = 0;
+    names.mend();
     pass(8 * SECOND);
   }
 

@@ -12,6 +12,7 @@ import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Host {
   private static final long TURN = 100_000_000;
+
+  /** It lasts until a question fails, or one of the two processes ends. */
+  private record Connection(Host to, long process) {}
 
   private final FoundingTrial trial;
   final MemberAddress address;
@@ -40,6 +44,7 @@ final class Host {
 
   private @Nullable Newcomer newcomer;
   private final TreeSet<String> asking = new TreeSet<>();
+  private final TreeMap<String, Connection> connections = new TreeMap<>();
   private long process;
   private boolean isUp;
   private boolean wasRefused;
@@ -88,12 +93,17 @@ final class Host {
     isUp = false;
     newcomer = null;
     asking.clear();
+    connections.clear();
   }
 
   private void restart() {
+    restartAfter(trial.downtime());
+  }
+
+  void restartAfter(long nanos) {
     stop();
     after(
-        trial.downtime(),
+        nanos,
         () -> {
           isUp = true;
           if (identity != null) {
@@ -178,7 +188,7 @@ final class Host {
     after(
         trial.delay(),
         () -> {
-          Host other = trial.reach(this, peer);
+          Host other = connect(peer);
           PeerState state =
               other == null ? new PeerState.Silent("lost", false) : other.answer(this);
           after(
@@ -188,6 +198,20 @@ final class Host {
                 deciding.answered(peer, state);
               });
         });
+  }
+
+  /** Null if the question is lost. Only a new connection resolves the name. */
+  private @Nullable Host connect(String peer) {
+    Host other =
+        trial.reach(
+            this,
+            connections.remove(peer) instanceof Connection open && open.process == open.to.process
+                ? open.to.address.peer()
+                : trial.names.resolve(address.peer(), peer));
+    if (other != null && other.isUp) {
+      connections.put(peer, new Connection(other, other.process));
+    }
+    return other;
   }
 
   private PeerState answer(Host caller) {
@@ -206,8 +230,10 @@ final class Host {
       appliedConfiguration = trial.oracle.configurations().size() - 1;
     }
     for (MemberAddress member : members().addresses().values()) {
-      Host other = trial.reach(this, member.peer());
-      if (other != null && other.answer(this) instanceof PeerState.Running running) {
+      Host other = trial.reach(this, trial.names.resolve(address.peer(), member.peer()));
+      if (other != null
+          && other.answer(this) instanceof PeerState.Running running
+          && other.address.equals(member)) { // Links check the ids of both ends.
         roster.addAll(running.haveRun());
       }
     }

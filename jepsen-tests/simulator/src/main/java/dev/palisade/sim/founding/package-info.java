@@ -1,6 +1,6 @@
 /**
- * Nodes that found and join a cluster from addresses alone, with crashes, lost messages and wiped
- * disks.
+ * Nodes that found and join a cluster from addresses alone, with crashes, lost messages, wiped
+ * disks, and names that lead to other nodes.
  *
  * <p>Imports the bootstrap, and the world's scheduler. {@code CleanSeedsTest} runs it.
  */
