@@ -1,5 +1,6 @@
 package dev.palisade.sim.fault;
 
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.Decision;
 import dev.palisade.raft.replica.bootstrap.Identity;
@@ -20,7 +21,10 @@ final class EmptyProcess {
 
   /** Carries a question; the answer may never come. */
   interface Peers {
-    void ask(String peer, @Nullable Applicant applicant, Consumer<PeerState> answer);
+    void ask(String peer, @Nullable Applicant applicant, Consumer<Answer> answer);
+
+    /** The next question resolves the name again. */
+    void disconnect(String peer);
   }
 
   private final World world;
@@ -62,12 +66,13 @@ final class EmptyProcess {
         peers.ask(
             peer,
             newcomer.applicant(),
-            state ->
+            answer ->
                 world
                     .scheduler()
-                    .after(rng.around(TURN_NANOS / 4), () -> answered(peer, now, state)));
+                    .after(rng.around(TURN_NANOS / 4), () -> answered(peer, now, answer)));
       } else if (now - since > TIMEOUT_NANOS) {
-        answered(peer, since, new PeerState.Silent("timed out", true));
+        peers.disconnect(peer);
+        answered(peer, since, Answer.failure(new PeerState.Silent("timed out", true)));
       }
     }
     switch (newcomer.decide(now)) {
@@ -78,9 +83,9 @@ final class EmptyProcess {
     }
   }
 
-  private void answered(String peer, long askedNanos, PeerState state) {
-    if (asked.remove(peer, askedNanos)) {
-      newcomer.answered(peer, state);
+  private void answered(String peer, long askedNanos, Answer answer) {
+    if (asked.remove(peer, askedNanos) && newcomer.answered(peer, answer)) {
+      peers.disconnect(peer);
     }
   }
 }

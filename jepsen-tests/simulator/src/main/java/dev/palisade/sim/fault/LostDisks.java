@@ -6,12 +6,14 @@ import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
@@ -175,8 +177,53 @@ public final class LostDisks {
     return Objects.requireNonNullElse(world.oracles().applied().membership(), world.membership());
   }
 
-  /** It lasts until a question fails, or the machine gets another disk. */
+  /** It lasts until a question fails or the process drops it, or the machine gets another disk. */
   private record Connection(Machine to, int stops) {}
+
+  /** An empty process has the links of its machine's newest disk; a twin reaches all. */
+  private final class Connections implements EmptyProcess.Peers {
+    private final Machine from;
+    private final boolean isTwin;
+    private final TreeMap<String, Connection> open = new TreeMap<>();
+
+    Connections(Machine from, boolean isTwin) {
+      this.from = from;
+      this.isTwin = isTwin;
+    }
+
+    @Override
+    public void ask(String peer, @Nullable Applicant applicant, Consumer<Answer> answer) {
+      Machine other =
+          open.get(peer) instanceof Connection(var to, var stops) && stops == to.stops
+              ? to
+              : resolve(peer);
+      open.put(peer, new Connection(other, other.stops));
+      boolean connects =
+          isTwin || world.network().connects(from.disks.getLast().id(), other.disks.getLast().id());
+      if (connects && other.empty != null) {
+        answer.accept(other.answer(other.empty.state(), null));
+      } else if (connects && other.disk instanceof SimNode node && node.isRunning()) {
+        node.deliver(
+            () -> answer.accept(other.answer(node.describe(charter, applicant), node.id())));
+      } else {
+        disconnect(peer);
+        answer.accept(Answer.failure(new PeerState.Silent("no connection", false)));
+      }
+    }
+
+    @Override
+    public void disconnect(String peer) {
+      open.remove(peer);
+    }
+
+    private Machine resolve(String name) {
+      String found = names.resolve(from.address.peer(), name);
+      return machines.stream()
+          .filter(each -> each.address.peer().equals(found))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
 
   /** It runs either the node of a disk, or an empty process. */
   private final class Machine {
@@ -243,45 +290,16 @@ public final class LostDisks {
                   hasArchive
                       ? new ArchiveCheck(() -> List.of("archive"), "")
                       : ArchiveCheck.none());
-      TreeMap<String, Connection> connections = new TreeMap<>();
       return new EmptyProcess(
           world,
           rng,
           newcomer,
-          (peer, applicant, answer) -> ask(isTwin, connections, peer, applicant, answer),
+          new Connections(this, isTwin),
           isTwin ? LostDisks.this::take : this::run);
     }
 
-    /** An empty process has the links of the machine's newest disk; a twin reaches all. */
-    private void ask(
-        boolean isTwin,
-        TreeMap<String, Connection> connections,
-        String peer,
-        @Nullable Applicant applicant,
-        Consumer<PeerState> answer) {
-      Machine other =
-          connections.get(peer) instanceof Connection open && open.stops == open.to.stops
-              ? open.to
-              : resolve(peer);
-      connections.put(peer, new Connection(other, other.stops));
-      boolean connects =
-          isTwin || world.network().connects(disks.getLast().id(), other.disks.getLast().id());
-      if (connects && other.empty != null) {
-        answer.accept(other.empty.state());
-      } else if (connects && other.disk instanceof SimNode node && node.isRunning()) {
-        node.deliver(() -> answer.accept(node.describe(charter, applicant)));
-      } else {
-        connections.remove(peer);
-        answer.accept(new PeerState.Silent("no connection", false));
-      }
-    }
-
-    private Machine resolve(String name) {
-      String found = names.resolve(address.peer(), name);
-      return machines.stream()
-          .filter(each -> each.address.peer().equals(found))
-          .findFirst()
-          .orElseThrow();
+    Answer answer(PeerState state, @Nullable NodeId id) {
+      return new Answer(state, Sender.of(address.peer(), address, id));
     }
 
     private void stop(String why) {

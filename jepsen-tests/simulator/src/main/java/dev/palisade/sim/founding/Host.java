@@ -3,6 +3,7 @@ package dev.palisade.sim.founding;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
@@ -10,6 +11,7 @@ import dev.palisade.raft.replica.bootstrap.Decision;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -25,11 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class Host {
   private static final long TURN = 100_000_000;
 
-  /** It lasts until a question fails, or one of the two processes ends. */
+  /**
+   * It lasts until a question fails or the newcomer drops it, or until one of the two processes
+   * ends.
+   */
   private record Connection(Host to, long process) {}
 
   private final FoundingTrial trial;
   final MemberAddress address;
+  private final boolean answersAsOlderRelease;
 
   /** Its flags as a founder; null if they say that it joins. */
   private PeerState.@Nullable Founding flags;
@@ -52,6 +58,7 @@ final class Host {
   Host(FoundingTrial trial, MemberAddress address) {
     this.trial = trial;
     this.address = address;
+    answersAsOlderRelease = trial.releases.chance(0.2);
   }
 
   boolean hasNode() {
@@ -189,13 +196,17 @@ final class Host {
         trial.delay(),
         () -> {
           Host other = connect(peer);
-          PeerState state =
-              other == null ? new PeerState.Silent("lost", false) : other.answer(this);
+          Answer answer =
+              other == null
+                  ? Answer.failure(new PeerState.Silent("lost", false))
+                  : other.answer(this);
           after(
               trial.delay(),
               () -> {
                 asking.remove(peer);
-                deciding.answered(peer, state);
+                if (deciding.answered(peer, answer)) {
+                  connections.remove(peer);
+                }
               });
         });
   }
@@ -214,7 +225,18 @@ final class Host {
     return other;
   }
 
-  private PeerState answer(Host caller) {
+  private Answer answer(Host caller) {
+    PeerState state = stateFor(caller);
+    if (state instanceof PeerState.Silent) {
+      return Answer.failure(state);
+    }
+    return answersAsOlderRelease
+        ? Answer.ofOlderRelease(state, address.peer())
+        : new Answer(
+            state, Sender.of(address.peer(), address, identity == null ? null : identity.self()));
+  }
+
+  private PeerState stateFor(Host caller) {
     if (newcomer != null) {
       newcomer.calledBy(caller.address.peer(), trial.scheduler.nowNanos());
       return newcomer.state();
@@ -232,7 +254,7 @@ final class Host {
     for (MemberAddress member : members().addresses().values()) {
       Host other = trial.reach(this, trial.names.resolve(address.peer(), member.peer()));
       if (other != null
-          && other.answer(this) instanceof PeerState.Running running
+          && other.stateFor(this) instanceof PeerState.Running running
           && other.address.equals(member)) { // Links check the ids of both ends.
         roster.addAll(running.haveRun());
       }

@@ -7,15 +7,18 @@ import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Decodes what a peer says of itself, and lets a founder and a joiner decide from it. */
 public final class DescriptionDecoder implements Decoder {
+  private static final String SOCKET = "192.0.2.1:2380";
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId PEER = new NodeId(2);
   private static final Membership MEMBERS =
@@ -25,19 +28,19 @@ public final class DescriptionDecoder implements Decoder {
 
   @Override
   public boolean accepts(byte[] input) {
-    PeerState state;
+    Answer answer;
     try {
-      state = BootstrapCodec.decode(NodeDescription.parseFrom(input));
+      answer = BootstrapCodec.decode(NodeDescription.parseFrom(input), SOCKET);
     } catch (InvalidProtocolBufferException | IllegalArgumentException refused) {
       return false;
     }
-    PeerState again = BootstrapCodec.decode(BootstrapCodec.encode(state));
-    Decoder.check(again.equals(state), state + " is decoded as " + again);
+    Answer again = BootstrapCodec.decode(BootstrapCodec.encode(answer), SOCKET);
+    Decoder.check(again.equals(answer), answer + " is decoded as " + again);
     for (Newcomer node :
         List.of(
             Newcomer.joining(address("a"), List.of(address("b"))),
             Newcomer.founding(new PeerState.Founding(CHARTER, SELF), false, 1, _ -> {}))) {
-      node.answered("b:2380", state);
+      node.answered("b:2380", answer);
       node.decide(0);
       node.obstacles();
     }
@@ -50,7 +53,8 @@ public final class DescriptionDecoder implements Decoder {
             new PeerState.Preparing(true),
             new PeerState.Founding(CHARTER, PEER, 65, 65, 7),
             new PeerState.Running(7, CHARTER, MEMBERS, List.of(PEER)))
-        .map(state -> BootstrapCodec.encode(state).toByteArray())
+        .map(state -> new Answer(state, Sender.of("b:2380", address("b"), PEER)))
+        .map(answer -> BootstrapCodec.encode(answer).toByteArray())
         .toList();
   }
 

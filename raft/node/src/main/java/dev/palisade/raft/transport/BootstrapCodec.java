@@ -11,9 +11,11 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.log.format.BadRecordException;
 import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import java.io.IOException;
 import java.util.TreeMap;
 
@@ -56,8 +58,12 @@ public final class BootstrapCodec {
         stored.hasCharter() ? charter(stored.getCharter()) : null);
   }
 
-  static NodeDescription encode(PeerState state) {
+  static NodeDescription encode(Answer answer) {
     NodeDescription.Builder description = NodeDescription.newBuilder();
+    if (answer.sender() instanceof Sender.Named(var addresses, var id)) {
+      description.addAllSenderAddresses(addresses).setSenderId(id == null ? 0 : id.value());
+    }
+    PeerState state = answer.state();
     switch (state) {
       case PeerState.Preparing(var hasData) ->
           description.getPreparingBuilder().setHasData(hasData);
@@ -74,13 +80,27 @@ public final class BootstrapCodec {
           running.setCharter(encodeCharter(charter));
         }
       }
-      case PeerState.Foreign _, PeerState.Silent _ ->
+      case PeerState.Foreign _, PeerState.Misdirected _, PeerState.Silent _ ->
           throw new IllegalStateException("no node describes itself as " + state);
     }
     return description.build();
   }
 
-  static PeerState decode(NodeDescription description) {
+  /**
+   * @param socket the other end of the connection
+   */
+  static Answer decode(NodeDescription description, String socket) {
+    PeerState state = state(description);
+    if (description.getSenderAddressesCount() == 0) {
+      return Answer.ofOlderRelease(state, socket);
+    }
+    int id = description.getSenderId();
+    return new Answer(
+        state,
+        new Sender.Named(description.getSenderAddressesList(), id == 0 ? null : new NodeId(id)));
+  }
+
+  private static PeerState state(NodeDescription description) {
     return switch (description.getPhaseCase()) {
       case PREPARING -> new PeerState.Preparing(description.getPreparing().getHasData());
       case FOUNDING -> vote(description.getFounding());

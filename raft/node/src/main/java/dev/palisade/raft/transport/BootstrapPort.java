@@ -12,9 +12,17 @@ import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -24,8 +32,10 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -124,9 +134,14 @@ public final class BootstrapPort implements AutoCloseable {
     return schemes.listed(peer);
   }
 
-  /** Sets what peers learn when they {@link #ask}. */
-  public void describeAs(PeerState state) {
-    service.describeAs(() -> state);
+  /**
+   * Sets what peers learn when they {@link #ask}.
+   *
+   * @param member this node in its list of members
+   */
+  public void describeAs(PeerState state, @Nullable MemberAddress member) {
+    Answer answer = new Answer(state, Sender.of(own, member, null));
+    service.describeAs(() -> answer);
   }
 
   /** Sets what goes with each question; null for nothing. */
@@ -156,17 +171,20 @@ public final class BootstrapPort implements AutoCloseable {
     exchange = handler;
   }
 
-  /** Asks a peer for its state, and waits some seconds at most. */
-  public PeerState ask(String peer) throws IOException {
-    PeerState state =
-        send(
-            peer,
-            DESCRIBE_SECONDS,
-            stub -> BootstrapCodec.decode(stub.describe(request().build())));
-    if (state instanceof PeerState.Running running) {
+  /** Asks whichever node has this address for its state, and waits some seconds at most. */
+  public Answer ask(String peer) throws IOException {
+    Answer answer = send(peer, DESCRIBE_SECONDS, this::describe);
+    if (answer.state() instanceof PeerState.Running running) {
       expect(running.members());
     }
-    return state;
+    return answer;
+  }
+
+  /** Drops the connection to this address, so that the next call resolves its name again. */
+  public void disconnect(String peer) {
+    for (PeerScheme scheme : PeerScheme.values()) {
+      disconnect(new Target(peer, scheme));
+    }
   }
 
   /** Calls the handler of a peer, and waits some seconds at most. Each side may send 2 MiB. */
@@ -185,6 +203,19 @@ public final class BootstrapPort implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     handlers.shutdown();
+  }
+
+  private void disconnect(Target target) {
+    ManagedChannel channel = channels.remove(target);
+    if (channel != null) {
+      channel.shutdown();
+    }
+  }
+
+  private Answer describe(BootstrapGrpc.BootstrapBlockingStub stub) {
+    RemoteSocket socket = new RemoteSocket();
+    NodeDescription description = stub.withInterceptors(socket).describe(request().build());
+    return BootstrapCodec.decode(description, socket.address());
   }
 
   private BootstrapRequest.Builder request() {
@@ -225,10 +256,7 @@ public final class BootstrapPort implements AutoCloseable {
               .withDeadlineAfter(seconds, TimeUnit.SECONDS));
     } catch (StatusRuntimeException | IllegalArgumentException e) {
       // The next call gets a new connection at once; gRPC would wait longer after each failure.
-      ManagedChannel failed = channels.remove(target);
-      if (failed != null) {
-        failed.shutdown();
-      }
+      disconnect(target);
       silences.run();
       PortAnswer answer = PortAnswer.of(e);
       schemes.saw(target.peer(), answer.suggests(target.scheme()));
@@ -274,9 +302,31 @@ public final class BootstrapPort implements AutoCloseable {
     return isCertified;
   }
 
+  /** Tells where the connection of one call has led. */
+  private static final class RemoteSocket implements ClientInterceptor {
+    private @Nullable ClientCall<?, ?> call;
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      ClientCall<Q, A> made = next.newCall(method, options);
+      call = made;
+      return made;
+    }
+
+    /** Call it after the answer has come. */
+    String address() {
+      SocketAddress remote =
+          Objects.requireNonNull(call).getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+      return remote instanceof InetSocketAddress socket
+          ? NetUtil.toSocketAddressString(socket.getAddress().getHostAddress(), socket.getPort())
+          : String.valueOf(remote);
+    }
+  }
+
   private final class Service extends BootstrapService {
     Service(boolean hasData) {
-      super(hasData);
+      super(new Answer(new PeerState.Preparing(hasData), Sender.of(own, null, null)));
     }
 
     @Override

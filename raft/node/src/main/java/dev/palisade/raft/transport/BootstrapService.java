@@ -6,8 +6,8 @@ import dev.palisade.proto.raft.ExchangeReply;
 import dev.palisade.proto.raft.NodeDescription;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
-import dev.palisade.raft.replica.bootstrap.PeerState;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -16,19 +16,19 @@ import java.util.function.Supplier;
 
 /** Describes this node to peers that have no ids yet. Thread-safe. */
 public class BootstrapService extends BootstrapGrpc.BootstrapImplBase {
-  private volatile Supplier<PeerState> state;
+  private volatile Supplier<Answer> answer;
   private volatile Consumer<Applicant> applicants = _ -> {};
 
   /**
-   * @param hasData what it says until {@link #describeAs}
+   * @param first what it says until {@link #describeAs}
    */
-  public BootstrapService(boolean hasData) {
-    state = () -> new PeerState.Preparing(hasData);
+  public BootstrapService(Answer first) {
+    answer = () -> first;
   }
 
   /** A network thread calls the supplier for each answer. */
-  public final void describeAs(Supplier<PeerState> now) {
-    state = now;
+  public final void describeAs(Supplier<Answer> now) {
+    answer = now;
   }
 
   /** The listener gets each applicant that proves what a peer with its name and address must. */
@@ -65,7 +65,7 @@ public class BootstrapService extends BootstrapGrpc.BootstrapImplBase {
               .asRuntimeException());
       return;
     }
-    reply.onNext(BootstrapCodec.encode(state.get()));
+    reply.onNext(BootstrapCodec.encode(answer.get()));
     reply.onCompleted();
   }
 

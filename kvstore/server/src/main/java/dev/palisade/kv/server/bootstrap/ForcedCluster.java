@@ -210,6 +210,8 @@ public final class ForcedCluster {
       case PeerState.Running running -> running.clusterId() != old.clusterId();
       case PeerState.Founding founding -> founding.charter().hasData();
       case PeerState.Preparing _, PeerState.Foreign _, PeerState.Silent _ -> false;
+      // It still refuses this start by F1: that node may be a former peer that has moved.
+      case PeerState.Misdirected _ -> false;
     };
   }
 

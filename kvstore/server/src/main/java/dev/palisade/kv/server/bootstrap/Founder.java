@@ -19,6 +19,7 @@ import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
@@ -268,7 +269,7 @@ public final class Founder implements AutoCloseable {
           newcomer.dialled();
         }
         Decision decision = newcomer.decide(now);
-        port.describeAs(newcomer.state());
+        port.describeAs(newcomer.state(), newcomer.address());
         port.applyAs(newcomer.applicant());
         if (decision instanceof Decision.Start || now - beganNanos > patienceNanos) {
           warnOf(newcomer.obstacles(), now);
@@ -304,12 +305,19 @@ public final class Founder implements AutoCloseable {
     boolean mayBeEtcd = true;
     try {
       while (true) {
-        PeerState state = ask(peer, mayBeEtcd);
+        Answer answer = ask(peer, mayBeEtcd);
+        PeerState state = answer.stateOf(peer);
         farewell.answered(peer, state);
-        inputs.put(newcomer -> newcomer.answered(peer, state));
+        inputs.put(
+            newcomer -> {
+              if (newcomer.answered(peer, answer)) {
+                port.disconnect(peer);
+              }
+            });
         boolean hasFailed = state instanceof PeerState.Silent || state instanceof PeerState.Foreign;
         mayBeEtcd = hasFailed; // A node that has just closed its port would log the probe.
-        Thread.sleep(hasFailed ? RETRY_MILLIS : ASK_MILLIS);
+        Thread.sleep(
+            hasFailed || state instanceof PeerState.Misdirected ? RETRY_MILLIS : ASK_MILLIS);
       }
     } catch (InterruptedException decided) {
       Thread.currentThread().interrupt();
@@ -318,7 +326,7 @@ public final class Founder implements AutoCloseable {
     }
   }
 
-  PeerState ask(String peer, boolean mayBeEtcd) {
+  Answer ask(String peer, boolean mayBeEtcd) {
     try {
       return port.ask(peer);
     } catch (IOException e) {
@@ -330,9 +338,10 @@ public final class Founder implements AutoCloseable {
                           || cause instanceof NoRouteToHostException
                           || cause instanceof UnknownHostException);
       Optional<String> etcd = mayRun && mayBeEtcd ? etcdVersionAt(peer) : Optional.empty();
-      return etcd.isPresent()
-          ? new PeerState.Foreign("etcd " + etcd.get())
-          : new PeerState.Silent(String.valueOf(e.getMessage()), mayRun);
+      return Answer.failure(
+          etcd.isPresent()
+              ? new PeerState.Foreign("etcd " + etcd.get())
+              : new PeerState.Silent(String.valueOf(e.getMessage()), mayRun));
     }
   }
 

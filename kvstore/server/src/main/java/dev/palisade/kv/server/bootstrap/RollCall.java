@@ -2,6 +2,7 @@ package dev.palisade.kv.server.bootstrap;
 
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.Membership;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +20,7 @@ public final class RollCall {
   private static final int CONNECT_MILLIS = 2_000;
 
   private final Founder founder;
-  private final PeerState own;
+  private final PeerState.Founding own;
   private final Collection<String> peers;
 
   /** A member that lagged does not know all of its peers. */
@@ -28,11 +29,11 @@ public final class RollCall {
   /**
    * @param own what this node answers, and no other
    */
-  RollCall(Founder founder, PeerState own, Collection<String> peers) {
+  RollCall(Founder founder, PeerState.Founding own, Collection<String> peers) {
     this.founder = founder;
     this.own = own;
     this.peers = peers;
-    founder.port().describeAs(own);
+    founder.port().describeAs(own, own.address());
     founder
         .port()
         .onCall(
@@ -48,8 +49,16 @@ public final class RollCall {
     Set<String> found = new TreeSet<>(peers.stream().filter(RollCall::listens).toList());
     found.addAll(callers);
     SortedMap<String, PeerState> answers = new TreeMap<>();
-    found.forEach(peer -> answers.put(peer, founder.ask(peer, true)));
-    answers.values().removeIf(own::equals); // This node has taken the address of a lost one.
+    for (String peer : found) {
+      Answer answer = founder.ask(peer, true);
+      PeerState state = answer.stateOf(peer);
+      if (state instanceof PeerState.Misdirected) {
+        founder.port().disconnect(peer);
+      }
+      if (!own.equals(answer.state())) { // Otherwise this node has taken the address of a lost one.
+        answers.put(peer, state);
+      }
+    }
     return answers;
   }
 

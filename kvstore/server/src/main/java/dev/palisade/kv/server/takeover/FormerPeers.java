@@ -16,12 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 
 /**
  * Asks the other former members for their reports and their copy, and answers them. One thread
@@ -37,17 +40,27 @@ final class FormerPeers {
     byte[] call(String address, byte[] request) throws IOException;
   }
 
+  private record Place(long member, String address) {}
+
   private final LogEnd own;
   private final Calls calls;
+  private final Consumer<String> disconnect;
+
+  /** Where any log has a member. Its report counts only if it comes from there. */
+  private final Set<Place> places = new HashSet<>();
 
   /** With the last failure of each. A lagging member learns of newer ones from the others. */
   private final TreeMap<String, String> addresses = new TreeMap<>();
 
   private final Map<Long, String> answeredAt = new HashMap<>();
 
-  FormerPeers(LogEnd own, Calls calls) {
+  /**
+   * @param disconnect makes the next call to this address resolve its name again
+   */
+  FormerPeers(LogEnd own, Calls calls, Consumer<String> disconnect) {
     this.own = own;
     this.calls = calls;
+    this.disconnect = disconnect;
     learnFrom(own);
   }
 
@@ -61,11 +74,17 @@ final class FormerPeers {
       for (var answer : answers.entrySet()) {
         try {
           TakeoverReport report = answer.getValue().get();
-          reports.add(report);
-          answeredAt.put(report.getLog().getMember(), answer.getKey());
+          LogEnd log = report.getLog();
+          learnFrom(log);
           addresses.put(
-              answer.getKey(), "it has the folder of " + TakeoverRules.nameOf(report.getLog()));
-          learnFrom(report.getLog());
+              answer.getKey(),
+              "the address leads to a node with the folder of " + TakeoverRules.nameOf(log));
+          if (places.contains(new Place(log.getMember(), answer.getKey()))) {
+            reports.add(report);
+            answeredAt.put(log.getMember(), answer.getKey());
+          } else {
+            disconnect.accept(answer.getKey());
+          }
         } catch (ExecutionException e) {
           addresses.put(
               answer.getKey(),
@@ -146,6 +165,7 @@ final class FormerPeers {
   private TakeoverReport reportOf(String address) throws IOException {
     TakeoverReport report = TakeoverReport.parseFrom(calls.call(address, new byte[0]));
     if (report.getLog().getCluster() != own.getCluster()) {
+      disconnect.accept(address);
       throw new IOException(
           "it has the data of etcd's cluster %x, not %x"
               .formatted(report.getLog().getCluster(), own.getCluster()));
@@ -158,7 +178,8 @@ final class FormerPeers {
       String address = addressOf(member);
       if (member.getId() != own.getMember()
           && !address.isEmpty()
-          && addresses.size() < MOST_ADDRESSES) {
+          && places.size() < MOST_ADDRESSES) {
+        places.add(new Place(member.getId(), address));
         addresses.putIfAbsent(address, "not asked yet");
       }
     }

@@ -129,7 +129,8 @@ public final class Takeover {
     end.getMembersList().forEach(each -> founder.port().expect(each.getPeerUrlsList()));
     WriteRoom room = new WriteRoom(storage);
     try {
-      agree(new FormerPeers(end, founder.port()::call), founder::etcdVersionAt, room);
+      FormerPeers peers = new FormerPeers(end, founder.port()::call, founder.port()::disconnect);
+      agree(peers, founder::etcdVersionAt, room);
       found(founder, room);
     } catch (IOException | UncheckedIOException | StoreException | TakeoverException e) {
       TakeoverException failure = giveUp(e);

@@ -41,7 +41,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +67,7 @@ class TakeoverTest {
   /** By address. */
   private final Map<String, Takeover> running = new TreeMap<>();
 
+  private final Set<String> disconnected = new ConcurrentSkipListSet<>();
   private long freeBytes = 1L << 40;
   private long quotaBytes;
 
@@ -179,6 +182,19 @@ class TakeoverTest {
     assertThat(step(start("killed/b"))).isInstanceOf(TakeoverRules.Missing.class);
     assertThat(DurableFiles.names(root.resolve("killed/b"))).containsExactly("member");
     assertThat(DurableFiles.names(root.resolve("killed/c"))).containsExactly("member");
+  }
+
+  @Test
+  void aReportCountsOnlyAtTheAddressOfItsMember() throws Exception {
+    Takeover a = start("killed/a");
+    Takeover c = start("killed/c");
+    assertThat(step(start("killed/b"))).isNotInstanceOf(TakeoverRules.Missing.class);
+    assertThat(disconnected).isEmpty();
+
+    running.putAll(Map.of("127.0.0.1:26011", c, "127.0.0.1:26013", a));
+
+    assertThat(step(start("killed/b"))).isInstanceOf(TakeoverRules.Missing.class);
+    assertThat(disconnected).containsExactly("127.0.0.1:26011", "127.0.0.1:26013");
   }
 
   @Test
@@ -398,7 +414,8 @@ class TakeoverTest {
                 (address, request) ->
                     Optional.ofNullable(running.get(address))
                         .orElseThrow(() -> new IOException("refused"))
-                        .answer(address, request)),
+                        .answer(address, request),
+                disconnected::add),
             room);
     if (step instanceof TakeoverRules.Found) {
       member.decide(room);

@@ -8,6 +8,7 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
 import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -120,8 +121,12 @@ final class Claim {
   }
 
   private boolean haveAllAnswered(Membership members) {
-    return members.addresses().values().stream()
-        .allMatch(each -> isEmpty(each) || answers.of(each.peer()) instanceof Running);
+    Collection<MemberAddress> all = members.addresses().values();
+    // A successor has the address of its voter.
+    long addresses = all.stream().map(MemberAddress::peer).distinct().count();
+    return all.stream()
+            .allMatch(each -> isEmpty(each) || answers.of(each.peer()) instanceof Running)
+        && answers.countNodesAt(all) == addresses;
   }
 
   private static boolean hasFounded(Founding vote, NodeId self, Running cluster) {

@@ -1,13 +1,17 @@
 package dev.palisade.raft.replica.bootstrap;
 
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.replica.bootstrap.PeerState.Foreign;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
 import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** One founder among the others: whose votes count, and what forbids an empty cluster. */
 final class Founders {
@@ -27,9 +31,18 @@ final class Founders {
     return agreement.vote().charter();
   }
 
-  /** The votes of the peers with this node's charter. */
+  /** The votes of the peers with this node's charter, one of each. */
   List<Founding> votes() {
-    return answers.all(Founding.class).filter(each -> charter().admits(each.charter())).toList();
+    List<Founding> votes = new ArrayList<>();
+    for (String peer : answers.listed()) {
+      if (answers.of(peer) instanceof Founding vote
+          && charter().admits(vote.charter())
+          && vote.address() instanceof MemberAddress founder
+          && Endpoint.isSame(founder.peer(), peer)) { // Keeps N6.
+        votes.add(vote);
+      }
+    }
+    return votes;
   }
 
   boolean haveAllCome() {
@@ -43,7 +56,10 @@ final class Founders {
 
   /** How long this node waits for the peers that have not answered. */
   long patienceNanos() {
-    boolean mayHearMore = isDialledAlone() || answers.all(Silent.class).anyMatch(Silent::mayRun);
+    boolean mayHearMore =
+        isDialledAlone()
+            || answers.all(Silent.class).anyMatch(Silent::mayRun)
+            || answers.listed().stream().anyMatch(peer -> answers.of(peer) instanceof Misdirected);
     return mayHearMore && !charter().hasData()
         ? Newcomer.LONG_PATIENCE_NANOS
         : Newcomer.PATIENCE_NANOS;
@@ -56,7 +72,8 @@ final class Founders {
    */
   boolean wouldHideData(List<String> mayHaveRestored, long nowNanos) {
     return !charter().hasData()
-        && answers.peers().stream().anyMatch(peer -> mayHaveData(peer, mayHaveRestored, nowNanos));
+        && answers.peers().stream()
+            .anyMatch(peer -> mayHaveData(peer, answers.of(peer), mayHaveRestored, nowNanos));
   }
 
   /** Votes, and starts once the id is chosen. */
@@ -85,10 +102,15 @@ final class Founders {
     return all;
   }
 
-  private boolean mayHaveData(String peer, List<String> mayHaveRestored, long nowNanos) {
-    return switch (answers.of(peer)) {
+  private boolean mayHaveData(
+      String peer, @Nullable PeerState state, List<String> mayHaveRestored, long nowNanos) {
+    return switch (state) {
       case null -> false;
       case Silent _ -> answers.hasJustCalled(peer, nowNanos);
+      case Misdirected(_, var other) ->
+          answers.hasJustCalled(peer, nowNanos)
+              || (other instanceof Running running && running.idAt(answers.own()) > 0)
+              || mayHaveData(peer, other, mayHaveRestored, nowNanos);
       case Foreign _ -> true;
       case Preparing(var hasData) -> hasData;
       case Founding founding -> founding.charter().hasData() && !mayHaveRestored.contains(peer);

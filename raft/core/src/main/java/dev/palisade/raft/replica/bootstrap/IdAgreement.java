@@ -68,7 +68,7 @@ final class IdAgreement {
   /**
    * Takes the next step.
    *
-   * @param peers votes of founders with the same charter, however old
+   * @param peers one vote of each founder with the same charter, however old
    * @return the id, once it is chosen
    */
   OptionalLong step(List<Founding> peers, long nowNanos) {

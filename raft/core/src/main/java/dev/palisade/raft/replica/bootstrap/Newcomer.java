@@ -3,12 +3,12 @@ package dev.palisade.raft.replica.bootstrap;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       founder without peers first listens whether one calls.
  *   <li>N5: if its cluster {@link #replacesLostMembers}, it founds it only while all founders
  *       answer, and an {@link ArchiveCheck} allows it.
+ *   <li>N6: an {@link Answer} counts once, and only for the peer that gives it.
  * </ul>
  */
 public final class Newcomer {
@@ -57,9 +58,8 @@ public final class Newcomer {
    */
   public static Newcomer founding(
       Founding vote, boolean needsAll, long random, Consumer<Founding> save) {
-    SortedMap<NodeId, MemberAddress> members = vote.charter().members().addresses();
-    PeerAnswers answers =
-        new PeerAnswers(Objects.requireNonNull(members.get(vote.node())), members.values());
+    Collection<MemberAddress> members = vote.charter().members().addresses().values();
+    PeerAnswers answers = new PeerAnswers(Objects.requireNonNull(vote.address()), members);
     Founders founders = new Founders(answers, new IdAgreement(vote, random, save));
     return new Newcomer(answers, new PlainFounder(answers, founders, needsAll));
   }
@@ -82,6 +82,11 @@ public final class Newcomer {
     return mode.applicant();
   }
 
+  /** This node in its list of members. */
+  public MemberAddress address() {
+    return answers.own();
+  }
+
   /** What this node answers to its peers. */
   public PeerState state() {
     return mode.state();
@@ -92,18 +97,29 @@ public final class Newcomer {
     return answers.peers();
   }
 
-  /** A question to one of the {@link #peers} has ended. */
-  public void answered(String peer, PeerState state) {
-    if (state instanceof Silent
+  /**
+   * A question to one of the {@link #peers} has ended.
+   *
+   * @return whether the connection may lead to another node; the driver then drops it, so that the
+   *     next question resolves the name again
+   */
+  public boolean answered(String peer, Answer answer) {
+    PeerState state = answer.stateOf(peer); // Keeps N6.
+    boolean isMisdirected = state instanceof Misdirected;
+    if ((isMisdirected || state instanceof Silent)
         && answers.of(peer) instanceof Running last
         && knowsThisAddress(last)) {
       answers.noteFailure(peer, state); // Keeps N2: what it said stays true.
-      return;
+    } else {
+      answers.put(peer, state, answer.sender());
     }
-    answers.put(peer, state);
-    if (state instanceof Running running && mode.asksMembersOf(running)) {
+    // Settings may have another name for a member, but a stale name may lead to another cluster.
+    if (answer.state() instanceof Running running
+        && mode.asksMembersOf(running)
+        && (!isMisdirected || running.idAt(answers.own()) > 0)) {
       running.members().addresses().values().forEach(answers::expect);
     }
+    return isMisdirected || answers.doubtsConnection(peer, answer.sender());
   }
 
   /** The node with this address has called, so it may take this one for a member. */

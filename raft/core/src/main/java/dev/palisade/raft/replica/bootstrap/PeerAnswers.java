@@ -1,15 +1,19 @@
 package dev.palisade.raft.replica.bootstrap;
 
+import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.replica.bootstrap.PeerState.Foreign;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
 import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -22,15 +26,22 @@ final class PeerAnswers {
   /** Limits what strangers can make this node remember and dial. */
   private static final int MOST_PEERS = 2 * Membership.MOST_MEMBERS;
 
+  /** About five seconds. */
+  private static final int UNNAMED_ANSWERS_OF_A_CONNECTION = 50;
+
   private final MemberAddress own;
   private final List<String> listed;
   private final TreeSet<String> peers = new TreeSet<>();
   private final TreeMap<String, PeerState> answers = new TreeMap<>();
 
+  /** Of the answers that come from a node. */
+  private final TreeMap<String, Sender> senders = new TreeMap<>();
+
   /** Also has the failures that {@link #noteFailure} keeps out of the answers. */
   private final TreeMap<String, PeerState> latest = new TreeMap<>();
 
   private final TreeMap<String, Long> calledAtNanos = new TreeMap<>();
+  private final TreeMap<String, Long> unnamedAnswers = new TreeMap<>();
   private boolean wasDialled;
 
   PeerAnswers(MemberAddress own, Collection<MemberAddress> members) {
@@ -58,9 +69,14 @@ final class PeerAnswers {
     }
   }
 
-  void put(String peer, PeerState state) {
+  void put(String peer, PeerState state, Sender sender) {
     latest.put(peer, state);
     answers.put(peer, state);
+    if (isNode(state)) {
+      senders.put(peer, sender);
+    } else {
+      senders.remove(peer);
+    }
   }
 
   /** The peer's earlier answer stays, and only the log learns of the failure. */
@@ -106,6 +122,28 @@ final class PeerAnswers {
     return peers.stream().filter(each -> peer.equals(of(each))).findFirst().orElseThrow();
   }
 
+  /**
+   * Call it once for each answer. Nothing shows that a node without a name is the right one, so no
+   * connection to it lasts.
+   */
+  boolean doubtsConnection(String peer, Sender sender) {
+    return sender instanceof Sender.Unnamed
+        && (sharesSocket(peer)
+            || unnamedAnswers.merge(peer, 1L, Long::sum) % UNNAMED_ANSWERS_OF_A_CONNECTION == 0);
+  }
+
+  /** For how many of these addresses a node of its own answers, this one included. Keeps N6. */
+  long countNodesAt(Collection<MemberAddress> members) {
+    long others =
+        members.stream()
+            .filter(each -> !each.overlaps(own))
+            .map(each -> senders.get(each.peer()))
+            .filter(Objects::nonNull)
+            .distinct()
+            .count();
+    return members.stream().anyMatch(own::overlaps) ? others + 1 : others;
+  }
+
   /** An empty node whose settings name no peer can only wait for one to call. */
   boolean mustListen(boolean hasData) {
     return listed.isEmpty() && !hasData;
@@ -113,17 +151,17 @@ final class PeerAnswers {
 
   /** Whether a longer wait would bring no further answer. */
   boolean haveAllAnswered(boolean hasData) {
-    return !mustListen(hasData) && all(Silent.class).findAny().isEmpty();
+    return !mustListen(hasData)
+        && all(Silent.class).findAny().isEmpty()
+        && all(Misdirected.class).findAny().isEmpty()
+        && peers.stream().noneMatch(this::sharesSocket);
   }
 
   /** This node counts too. */
   boolean answersMajorityOf(Membership members) {
-    long heard =
-        members.voters().stream()
-            .map(members.addresses()::get)
-            .filter(each -> each != null && (each.overlaps(own) || isNode(of(each.peer()))))
-            .count();
-    return 2 * heard > members.voters().size();
+    List<MemberAddress> voters =
+        members.voters().stream().map(members.addresses()::get).filter(Objects::nonNull).toList();
+    return 2 * countNodesAt(voters) > members.voters().size();
   }
 
   /**
@@ -135,7 +173,7 @@ final class PeerAnswers {
     return describe(_ -> true, difference);
   }
 
-  /** The same for only the peers at whose address no node answers. */
+  /** The same for only the peers that do not answer. */
   List<String> failures() {
     return describe(state -> !isNode(state), _ -> null);
   }
@@ -148,6 +186,12 @@ final class PeerAnswers {
           String obstacle =
               switch (state) {
                 case Silent(var why, _) -> "does not answer: " + why;
+                case Misdirected(var sender, _) ->
+                    "leads to %s, whose answer does not count for it. Wait until the name leads to its own node again, or correct the address"
+                        .formatted(
+                            Endpoint.isSame(sender, own.peer())
+                                ? "this node itself"
+                                : "another node, " + sender);
                 case Foreign(var program) ->
                     "is " + program + ", which cannot be in one cluster with Palisade";
                 case Preparing(var hasData) ->
@@ -159,11 +203,25 @@ final class PeerAnswers {
           if (obstacle != null && matters.test(state)) {
             all.add(peer + " " + obstacle);
           }
+          if (sharesSocket(peer) && senders.get(peer) instanceof Sender.Unnamed(var socket)) {
+            all.add(
+                "%s leads to %s, as another peer's address does. The release there does not say who answers, so the two count as one. Wait until each name leads to its own node, or upgrade those nodes"
+                    .formatted(peer, socket));
+          }
         });
     return all;
   }
 
-  private static boolean isNode(@Nullable PeerState state) {
-    return state != null && !(state instanceof Silent) && !(state instanceof Foreign);
+  /** Whether a node that does not say who it is answers for this peer, and for another one. */
+  private boolean sharesSocket(String peer) {
+    return senders.get(peer) instanceof Sender.Unnamed sender
+        && Collections.frequency(senders.values(), sender) > 1;
+  }
+
+  private static boolean isNode(PeerState state) {
+    return switch (state) {
+      case Preparing _, Founding _, Running _ -> true;
+      case Silent _, Misdirected _, Foreign _ -> false;
+    };
   }
 }

@@ -25,6 +25,11 @@ public sealed interface PeerState {
     public Founding(Charter charter, NodeId node) {
       this(charter, node, 0, 0, 0);
     }
+
+    /** The address of this founder; null if its charter has none. */
+    public @Nullable MemberAddress address() {
+      return charter.members().addresses().get(node);
+    }
   }
 
   /**
@@ -72,6 +77,14 @@ public sealed interface PeerState {
 
   /** Another store, such as {@code etcd 3.5.30}. */
   record Foreign(String program) implements PeerState {}
+
+  /**
+   * The address leads to another node than the peer.
+   *
+   * @param sender the address of that node
+   * @param state of that node; it can only keep founders from hiding data
+   */
+  record Misdirected(String sender, PeerState state) implements PeerState {}
 
   /**
    * The last question got no answer.

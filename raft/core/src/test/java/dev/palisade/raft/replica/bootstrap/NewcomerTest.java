@@ -14,9 +14,11 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Single decisions of the node at m1; the simulator's profile {@code founding} runs whole clusters.
@@ -24,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NewcomerTest {
   private static final NodeId N1 = new NodeId(1);
   private static final NodeId N2 = new NodeId(2);
+  private static final NodeId N3 = new NodeId(3);
+  private static final NodeId N4 = new NodeId(4);
   private static final Membership THREE = members(1, 2, 3);
   private static final Charter EMPTY = new Charter(THREE, "token", "");
   private static final Charter DATA = new Charter(THREE, "", "a");
@@ -94,14 +98,14 @@ class NewcomerTest {
     Charter next = new Charter(THREE, "next", "");
     Running old = new Running(7, EMPTY, members(1, 2, 3, 4), List.of(N1, N2));
     Newcomer node = founder(next);
-    node.answered("m3:2380", old);
+    answer(node, 3, old);
     assertThat(node.peers()).contains("m4:2380");
-    node.answered("m4:2380", old);
+    answer(node, 4, old);
     assertThat(decide(node, old, old)).isEqualTo(WAIT);
     assertThat(decide(node, new Founding(next, N2), DOWN)).isEqualTo(WAIT);
     assertThat(node.state()).isEqualTo(new Founding(next, N1));
 
-    node.answered("m4:2380", DOWN);
+    answer(node, 4, DOWN);
     decide(node, new Founding(next, N2), DOWN);
     assertThat(node.state()).isNotEqualTo(new Founding(next, N1));
   }
@@ -118,7 +122,7 @@ class NewcomerTest {
     Newcomer node = founder(new Charter(members(1), "token", ""));
     for (long now = 0; now < 5 * Newcomer.PATIENCE_NANOS; now += Newcomer.PATIENCE_NANOS / 2) {
       node.calledBy("m2:2380", now);
-      node.answered("m2:2380", DOWN);
+      answer(node, 2, DOWN);
       assertThat(node.decide(now)).isEqualTo(WAIT);
     }
     node.decide(6 * Newcomer.PATIENCE_NANOS);
@@ -128,7 +132,7 @@ class NewcomerTest {
   @Test
   void aPeerThatFallsSilentHasStillSaidThatThisNodeRan() {
     Newcomer node = founder(EMPTY);
-    node.answered("m3:2380", new Running(7, EMPTY, THREE, List.of(N1)));
+    answer(node, 3, new Running(7, EMPTY, THREE, List.of(N1)));
     assertThat(refusal(decide(node, new Founding(EMPTY, N2), DOWN))).contains("has run before");
   }
 
@@ -243,6 +247,97 @@ class NewcomerTest {
     assertThat(node.obstacles()).contains("m2:2380 does not answer: wrong certificate");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void emptyFoundersWaitWhileTheThirdNameLeadsToOneOfThem(boolean isOlderRelease) {
+    Founding second = new Founding(EMPTY, N2);
+    Answer answer = isOlderRelease ? Answer.ofOlderRelease(second, "x:1") : from(2, second);
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+
+    assertThat(node.answered("m2:2380", answer)).isFalse();
+    assertThat(node.answered("m3:2380", answer)).as("drops the connection").isTrue();
+
+    assertThat(afterAllPatience(node)).isEqualTo(WAIT);
+    assertThat(node.state()).isEqualTo(new Founding(EMPTY, N1));
+    assertThat(node.obstacles())
+        .singleElement()
+        .asString()
+        .startsWith("m3:2380 leads to another node, m2:2380, whose answer does not count");
+
+    node.answered("m3:2380", from(1, node.state()));
+    assertThat(node.obstacles().getFirst()).startsWith("m3:2380 leads to this node itself");
+
+    answer(node, 3, new Founding(EMPTY, N3));
+    afterAllPatience(node);
+    assertThat(node.state()).isNotEqualTo(new Founding(EMPTY, N1));
+  }
+
+  @Test
+  void aFounderThatAnswersAtTwoAddressesHasOneVote() {
+    Newcomer node = Newcomer.founding(new Founding(DATA, N1), true, 1, _ -> {});
+    Answer both = new Answer(new Founding(DATA, N2), Sender.of("m3:2380", address(2), null));
+    node.answered("m2:2380", both);
+    node.answered("m3:2380", both);
+
+    afterAllPatience(node);
+
+    assertThat(node.state()).isEqualTo(new Founding(DATA, N1));
+  }
+
+  @Test
+  void dataUnderAnotherNameStillPreventsAnEmptyCluster() {
+    Newcomer node = founder(EMPTY);
+    answer(node, 2, new Founding(EMPTY, N2));
+    node.answered("m3:2380", from(4, new Preparing(true)));
+
+    afterAllPatience(node);
+
+    assertThat(node.state()).isEqualTo(new Founding(EMPTY, N1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRunningNodeThatTwoNamesLeadToCountsOnce(boolean isOlderRelease) {
+    Membership five = members(1, 2, 3, 4, 5);
+    Charter charter = new Charter(five, "token", "");
+    Running state = new Running(7, charter, five, List.of(N2));
+    IntFunction<Answer> by =
+        host -> isOlderRelease ? Answer.ofOlderRelease(state, host + ":1") : from(host, state);
+    Newcomer plain = founder(charter);
+    Newcomer replacing = replacing(new Founding(charter, N1, 64, 0, 0));
+    for (Newcomer node : List.of(plain, replacing)) {
+      node.answered("m2:2380", by.apply(2));
+      for (int host = 3; host <= 5; host++) {
+        assertThat(node.answered(address(host).peer(), by.apply(2))).isTrue();
+      }
+      assertThat(afterAllPatience(node)).isEqualTo(WAIT);
+      assertThat(node.obstacles()).anyMatch(each -> each.startsWith("m3:2380 leads to"));
+
+      for (int host = 3; host <= 5; host++) {
+        assertThat(node.answered(address(host).peer(), by.apply(host))).isFalse();
+      }
+      assertThat(afterAllPatience(node)).isInstanceOf(Decision.Start.class);
+    }
+  }
+
+  @Test
+  void aJoinerFindsItsClusterUnderAnotherNameButNoOtherCluster() {
+    Newcomer node = Newcomer.joining(address(1), List.of(address(9)));
+    node.answered("m9:2380", from(5, new Running(8, null, members(0, 0, 0, 0, 1), List.of(N1))));
+    assertThat(node.peers()).containsExactly("m9:2380");
+    assertThat(afterAllPatience(node)).isEqualTo(WAIT);
+
+    Running peer = new Running(7, EMPTY, members(4, 2, 3).after(THREE), List.of(N1, N2));
+    node.answered("m9:2380", from(2, peer));
+    assertThat(node.peers()).contains("m2:2380", "m3:2380");
+    assertThat(decide(node, peer, peer)).isInstanceOf(Decision.Start.class);
+  }
+
+  private static Decision afterAllPatience(Newcomer node) {
+    node.decide(0);
+    return node.decide(Newcomer.LONG_PATIENCE_NANOS);
+  }
+
   private static Newcomer replacing(Founding vote) {
     return Newcomer.founding(vote, false, 1, _ -> {})
         .replacesLostMembers(new Applicant(5, address(1)), ArchiveCheck.none());
@@ -250,10 +345,21 @@ class NewcomerTest {
 
   /** The decision after m2 and m3 have given these answers for long enough. */
   private static Decision decide(Newcomer node, PeerState second, PeerState third) {
-    node.answered("m2:2380", second);
-    node.answered("m3:2380", third);
+    answer(node, 2, second);
+    answer(node, 3, third);
     node.decide(0);
     return node.decide(Newcomer.PATIENCE_NANOS);
+  }
+
+  /** The peer at this host answers itself. */
+  private static void answer(Newcomer node, int host, PeerState state) {
+    node.answered(address(host).peer(), from(host, state));
+  }
+
+  private static Answer from(int host, PeerState state) {
+    return state instanceof Silent || state instanceof Foreign
+        ? Answer.failure(state)
+        : new Answer(state, Sender.of(address(host).peer(), address(host), null));
   }
 
   private static String refusal(Decision decision) {

@@ -1,0 +1,32 @@
+package dev.palisade.raft.replica.bootstrap;
+
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
+
+/**
+ * How a question to a peer has ended. An address proves no identity: a name may still lead to the
+ * old address of a pod, and a certificate may fit all nodes. So each answer says who gives it.
+ */
+public record Answer(PeerState state, Sender sender) {
+  /** No node has answered. */
+  public static Answer failure(PeerState state) {
+    return new Answer(state, new Sender.Unnamed(""));
+  }
+
+  /** The answer of a release that names no sender. A vote still says whose it is. */
+  public static Answer ofOlderRelease(PeerState state, String socket) {
+    return state instanceof Founding vote && vote.address() instanceof MemberAddress founder
+        ? new Answer(state, Sender.of(founder.peer(), founder, null))
+        : new Answer(state, new Sender.Unnamed(socket));
+  }
+
+  /** What this answer says of the peer with this address. */
+  public PeerState stateOf(String peer) {
+    return sender instanceof Sender.Named(var addresses, _)
+            && addresses.stream().noneMatch(each -> Endpoint.isSame(each, peer))
+        ? new Misdirected(addresses.getFirst(), state)
+        : state;
+  }
+}
