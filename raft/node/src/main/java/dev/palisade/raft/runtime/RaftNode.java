@@ -25,9 +25,11 @@ import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.ReplicaParts;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import dev.palisade.raft.replica.health.HealthMonitor;
 import dev.palisade.raft.replica.health.HeldTransport;
 import dev.palisade.raft.replica.roster.RosterKeeper;
@@ -150,7 +152,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final ActorThread monitorThread;
   private final HealthMonitor monitor;
   private final RosterKeeper roster;
-  private final BootstrapService newcomers = new BootstrapService(true);
+  private final BootstrapService newcomers;
   private final PeerPorts server;
 
   private volatile Supplier<SortedMap<Long, NodeId>> grants = TreeMap::new;
@@ -159,6 +161,8 @@ public final class RaftNode<R> implements AutoCloseable {
 
   private RaftNode(NodeConfig config, Storage storage, Parts<R> parts) throws IOException {
     this.config = config;
+    newcomers =
+        new BootstrapService(answer(config, new PeerState.Preparing(true), config.initial()));
     disk = storage.disk();
     wal = storage.wal();
     network = parts.jobs().group();
@@ -280,13 +284,21 @@ public final class RaftNode<R> implements AutoCloseable {
           byte[] payload = applied.get();
           Membership members =
               payload == null ? config.initial() : MembershipCodec.decode(ByteBuffer.wrap(payload));
-          return new PeerState.Running(
-              config.clusterId(),
-              charter,
-              members,
-              List.copyOf(roster.roster().folders().keySet()),
-              grants.get());
+          PeerState state =
+              new PeerState.Running(
+                  config.clusterId(),
+                  charter,
+                  members,
+                  List.copyOf(roster.roster().folders().keySet()),
+                  grants.get());
+          return answer(config, state, members);
         });
+  }
+
+  private static Answer answer(NodeConfig config, PeerState state, Membership members) {
+    NodeId self = config.self();
+    return new Answer(
+        state, Sender.of(addressesOf(config).own(), members.addresses().get(self), self));
   }
 
   /**
