@@ -86,7 +86,7 @@ final class Claim {
             running,
             Comparator.comparingInt((Running each) -> each.members().retired().size())
                 .thenComparingInt(each -> each.idAt(own.address())));
-    String obstacle = obstacleIn(newest.members());
+    String obstacle = obstacleIn(newest);
     for (Running peer : running) {
       NodeId granted = peer.grants().get(own.ticket()); // Keeps C2.
       if (granted != null && peer.members().isMember(granted)) {
@@ -140,16 +140,22 @@ final class Claim {
         && !(members.profileOf(node) instanceof MemberProfile profile && profile.name().isEmpty());
   }
 
-  private String obstacleIn(Membership members) {
-    List<String> empty =
-        members.voters().stream()
-            .map(members.addresses()::get)
-            .filter(each -> each != null && isEmpty(each))
-            .map(MemberAddress::peer)
-            .toList();
-    if (2 * empty.size() >= members.voters().size()) {
-      return "the voters at %s are empty, so no majority has its data. If their data still exists, mount it. Otherwise stop all nodes, and restore a backup, or recover the node with the newest log: run 'palisade recover --force-new-cluster --data OLD --to NEW --node-id 1 --cluster-id NUMBER --members 1=PEER,CLIENT' with its two addresses and an unused number, put NEW in the place of OLD, start all nodes, and add the others with 'palisade member add --voter URL'. Both ways can lose writes"
-          .formatted(empty);
+  private String obstacleIn(Running cluster) {
+    Membership members = cluster.members();
+    for (List<NodeId> voters : List.of(members.voters(), members.outgoing())) {
+      List<MemberAddress> lost =
+          voters.stream()
+              .filter(each -> hasLostItsData(each, cluster))
+              .map(members.addresses()::get)
+              .toList();
+      if (!voters.isEmpty() && 2 * answers.countNodesAt(lost) >= voters.size()) {
+        return "the voters at %s are empty%s, so no majority has its data. If their data still exists, mount it. Otherwise stop all nodes, and restore a backup, or recover the node with the newest log: run 'palisade recover --force-new-cluster --data OLD --to NEW --node-id 1 --cluster-id NUMBER --members 1=PEER,CLIENT' with its two addresses and an unused number, put NEW in the place of OLD, start all nodes, and add the others with 'palisade member add --voter URL'. Both ways can lose writes"
+            .formatted(
+                lost.stream().map(MemberAddress::peer).toList(),
+                lost.stream().allMatch(this::isEmpty)
+                    ? ""
+                    : ", or their successors do not vote yet");
+      }
     }
     if (members.addresses().values().stream().noneMatch(own::fits)) {
       return "the cluster has no member '%s' at %s. Correct the name or the address, or add this node with 'palisade member add --voter URL'"
@@ -157,6 +163,16 @@ final class Claim {
     }
     return "no leader has given this node the place of '%s' yet. That member must be silent, and a majority must run with replace-lost-members; the leader's log says more"
         .formatted(own.name());
+  }
+
+  /** A successor answers at the address of its voter, but cannot vote for it. */
+  private boolean hasLostItsData(NodeId voter, Running cluster) {
+    return cluster.members().addresses().get(voter) instanceof MemberAddress address
+        && (isEmpty(address)
+            || (answers.of(address.peer()) instanceof Running running
+                && running.clusterId() == cluster.clusterId()
+                && answers.idOf(address.peer()) instanceof NodeId id
+                && !id.equals(voter)));
   }
 
   private boolean isEmpty(MemberAddress member) {

@@ -3,6 +3,7 @@ package dev.palisade.raft.replica.bootstrap;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.bootstrap.PeerState.Foreign;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
 import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
@@ -112,6 +113,11 @@ final class PeerAnswers {
   /** Null until a question to it has ended. */
   @Nullable PeerState of(String peer) {
     return answers.get(peer);
+  }
+
+  /** Null unless the peer runs, and says under which id. */
+  @Nullable NodeId idOf(String peer) {
+    return senders.get(peer) instanceof Sender.Named named ? named.id() : null;
   }
 
   <T extends PeerState> Stream<T> all(Class<T> kind) {

@@ -236,6 +236,32 @@ class NewcomerTest {
         .contains("[m1:2380, m2:2380] are empty", "palisade recover");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSecondLossBeforeTheFirstSuccessorVotesNamesTheRecovery(boolean isJoint) {
+    Membership members =
+        (isJoint
+                ? new Membership(List.of(N1, N2, N4), THREE.voters(), List.of())
+                : new Membership(THREE.voters(), List.of(), List.of(N4)))
+            .withAddresses(Map.of(N1, address(1), N2, address(2), N3, address(3), N4, address(3)));
+    Running state = new Running(7, EMPTY, members, List.of(N1, N2, N3));
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+    node.answered("m2:2380", new Answer(state, Sender.of("m2:2380", null, N2)));
+
+    node.answered("m3:2380", new Answer(state, Sender.of("m3:2380", null, N4)));
+    assertThat(node.decide(0)).isEqualTo(WAIT);
+    assertThat(node.obstacles())
+        .singleElement()
+        .asString()
+        .contains("[m1:2380, m3:2380] are empty, or their successors", "palisade recover");
+
+    if (!isJoint) {
+      node.answered("m3:2380", new Answer(state, Sender.of("m3:2380", null, N3)));
+      node.decide(0);
+      assertThat(node.obstacles().getFirst()).as("the old disk is back").startsWith("no leader");
+    }
+  }
+
   @Test
   void anApplicantNamesAPeerThatRefusesItLater() {
     Newcomer node = replacing(new Founding(EMPTY, N1));
