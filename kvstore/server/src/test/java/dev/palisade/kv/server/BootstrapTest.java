@@ -21,6 +21,7 @@ import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.raft.BootstrapGrpc;
 import dev.palisade.proto.raft.BootstrapRequest;
+import dev.palisade.proto.raft.NodeDescription;
 import dev.palisade.proto.raft.RunningNode;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.MemberAddress;
@@ -145,6 +146,22 @@ class BootstrapTest {
   }
 
   @Test
+  void aFounderResolvesANameAgainThatLeadsToAnotherNode() throws Exception {
+    String moved = "127.0.0.1:" + LoopbackPorts.next();
+    b.forPeers = Map.of("listen-peers", moved);
+    try (MovingName name = new MovingName(b.peer, a.peer)) {
+      Future<ServerConfig> first = threads.submit(() -> a.bootstrap(a, b));
+      Awaitility.await("new connections")
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> name.connections() > 3);
+
+      name.leadTo(moved);
+
+      assertThat(b.bootstrap(a, b).clusterId()).isEqualTo(first.get().clusterId());
+    }
+  }
+
+  @Test
   void whatIsLeftOfAMemberFoundsNoCluster() throws Exception {
     for (String left : List.of("proxy", "bootstrap/identity", "outdated-etcd")) {
       Files.createDirectories(a.data().resolve("bootstrap"));
@@ -173,7 +190,10 @@ class BootstrapTest {
     ManagedChannel channel = NettyChannelBuilder.forTarget(a.peer).usePlaintext().build();
     try {
       var peer = BootstrapGrpc.newBlockingStub(channel);
-      RunningNode described = peer.describe(BootstrapRequest.getDefaultInstance()).getRunning();
+      NodeDescription answer = peer.describe(BootstrapRequest.getDefaultInstance());
+      assertThat(answer.getSenderAddressesList()).containsExactly(a.peer);
+      assertThat(answer.getSenderId()).isEqualTo(9);
+      RunningNode described = answer.getRunning();
       assertThat(described.getClusterId()).isEqualTo(77);
       assertThat(described.hasCharter()).as("no bootstrap has founded it").isFalse();
       assertThatThrownBy(() -> peer.exchange(BootstrapRequest.getDefaultInstance()))
@@ -354,7 +374,11 @@ class BootstrapTest {
     }
 
     ServerConfig bootstrap() throws IOException, InterruptedException {
-      return Bootstrap.run(flags(false, this), null, this::settings, () -> {});
+      return bootstrap(this);
+    }
+
+    ServerConfig bootstrap(Host... members) throws IOException, InterruptedException {
+      return Bootstrap.run(flags(false, members), null, this::settings, () -> {});
     }
 
     String preview() throws IOException {
