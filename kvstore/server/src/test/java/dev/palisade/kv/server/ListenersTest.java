@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.server.bootstrap.RollCall;
+import dev.palisade.kv.server.bootstrap.FormerPeerProbe;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.takeover.Preflight;
@@ -121,7 +121,7 @@ class ListenersTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> get(metrics + "/health").startsWith("200"));
-    assertThat(RollCall.listens(peer)).isFalse();
+    assertThat(FormerPeerProbe.listens(peer)).isFalse();
   }
 
   @Test

@@ -75,7 +75,7 @@ public final class BootstrapCodec {
                 .setClusterId(clusterId)
                 .setMembers(encodeMembers(members));
         haveRun.forEach(node -> running.addHaveRun(node.value()));
-        grants.forEach((ticket, node) -> running.putGrants(ticket, node.value()));
+        grants.forEach((nonce, node) -> running.putGrants(nonce, node.value()));
         if (charter != null) {
           running.setCharter(encodeCharter(charter));
         }
@@ -117,7 +117,7 @@ public final class BootstrapCodec {
       throw new IllegalArgumentException("ids for " + node.getGrantsCount() + " applicants");
     }
     TreeMap<Long, NodeId> grants = new TreeMap<>();
-    node.getGrantsMap().forEach((ticket, id) -> grants.put(ticket, new NodeId(id)));
+    node.getGrantsMap().forEach((nonce, id) -> grants.put(nonce, new NodeId(id)));
     return new PeerState.Running(
         clusterId(node.getClusterId()),
         node.hasCharter() ? charter(node.getCharter()) : null,

@@ -220,9 +220,9 @@ public final class BootstrapPort implements AutoCloseable {
 
   private BootstrapRequest.Builder request() {
     BootstrapRequest.Builder request = BootstrapRequest.newBuilder().setAddress(own);
-    if (applicant instanceof Applicant(var ticket, var address)) {
+    if (applicant instanceof Applicant(var nonce, var address)) {
       request
-          .setTicket(ticket)
+          .setTicket(nonce)
           .setApplicant(ByteString.copyFrom(MembershipCodec.encodeAddress(address)));
     }
     return request;

@@ -81,7 +81,9 @@ public final class ForcedCluster {
     }
     Identity old = NodeFolder.identityIn(data);
     requireNone(
-        peersOf(old.self(), membersKnownTo(old)).stream().filter(RollCall::listens).toList());
+        peersOf(old.self(), membersKnownTo(old)).stream()
+            .filter(FormerPeerProbe::listens)
+            .toList());
     return "force-new-cluster makes this member a new cluster of one, and keeps its old data in %s; writes that never reached it are lost"
         .formatted(files.kept());
   }
@@ -110,12 +112,12 @@ public final class ForcedCluster {
       recover(
           old,
           node,
-          new RollCall(
+          new FormerPeerProbe(
               founder, new PeerState.Founding(charter, FIRST), peersOf(old.self(), known)));
     }
   }
 
-  private void recover(Identity old, NewNode node, RollCall peers)
+  private void recover(Identity old, NewNode node, FormerPeerProbe peers)
       throws IOException, InterruptedException {
     LOG.info("force-new-cluster: checking that no former peer runs");
     long beganNanos = System.nanoTime();

@@ -139,7 +139,7 @@ final class Replacements {
                         each.name().equals(plan.name())
                             && !each.successor().equals(plan.successor()))
                 .count();
-    if (plan.ticket() != null && losses >= SUSPICIOUS_LOSSES) {
+    if (plan.nonce() != null && losses >= SUSPICIOUS_LOSSES) {
       LOG.warn("the member '{}' has started empty {} times within an hour", plan.name(), losses);
     }
   }

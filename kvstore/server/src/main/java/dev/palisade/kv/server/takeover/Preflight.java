@@ -4,7 +4,7 @@ import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.migration.log.EtcdLog;
 import dev.palisade.kv.migration.rules.TakeoverRules;
-import dev.palisade.kv.server.bootstrap.RollCall;
+import dev.palisade.kv.server.bootstrap.FormerPeerProbe;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.config.StorageSettings;
@@ -154,7 +154,7 @@ public final class Preflight {
               .formatted(member.getId());
       if (member.getName().isEmpty()) {
         errors.accept("etcd's member at %s has never started; %s".formatted(address, advice));
-      } else if (!address.isEmpty() && !RollCall.listens(address)) {
+      } else if (!address.isEmpty() && !FormerPeerProbe.listens(address)) {
         warnings.accept(
             "etcd's member '%s' does not answer at %s; %s"
                 .formatted(member.getName(), address, advice));

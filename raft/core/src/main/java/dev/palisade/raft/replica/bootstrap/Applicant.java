@@ -8,9 +8,9 @@ import java.util.Objects;
 /**
  * An empty node that asks for the place of the member with its name and address.
  *
- * @param ticket another number in each process, so that no two folders get the same id
+ * @param nonce another number in each process, so that no two folders get the same id
  */
-public record Applicant(long ticket, MemberAddress address) {
+public record Applicant(long nonce, MemberAddress address) {
   public Applicant {
     if (address.profile() == null
         || address.profile().name().isEmpty()

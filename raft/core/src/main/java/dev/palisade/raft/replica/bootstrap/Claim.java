@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>C1: it takes an id that exists only if all members answer and none knows that it has run,
  *       and only as a founder whose vote is in its folder, or as a member that has no name yet.
- *   <li>C2: otherwise it applies, and takes only the id that a leader gives to its ticket.
+ *   <li>C2: otherwise it applies, and takes only the id that a leader gives to its nonce.
  * </ul>
  */
 final class Claim {
@@ -88,7 +88,7 @@ final class Claim {
                 .thenComparingInt(each -> each.idAt(own.address())));
     String obstacle = obstacleIn(newest);
     for (Running peer : running) {
-      NodeId granted = peer.grants().get(own.ticket()); // Keeps C2.
+      NodeId granted = peer.grants().get(own.nonce()); // Keeps C2.
       if (granted != null && peer.members().isMember(granted)) {
         return new Step(peer.joinAs(granted), phase, obstacle);
       }

@@ -37,7 +37,7 @@ public sealed interface PeerState {
    *
    * @param members as it has applied them; an id that is not committed may be given again
    * @param haveRun the nodes on its roster
-   * @param grants the ids that it has given as a leader, by the ticket of each {@link Applicant}
+   * @param grants the ids that it has given as a leader, by the nonce of each {@link Applicant}
    */
   record Running(
       long clusterId,

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>U1: a member gets a successor, and leaves, only while it is silent.
- *   <li>U2: an id goes to one ticket, once it is committed.
+ *   <li>U2: an id goes to one nonce, once it is committed.
  *   <li>U3: an address has at most one learner, and gets few ids in an hour.
  * </ul>
  */
@@ -51,14 +51,14 @@ public final class Succession {
    * One change.
    *
    * @param name of the member
-   * @param ticket gets the id {@code successor}; null if the change adds nobody
+   * @param nonce gets the id {@code successor}; null if the change adds nobody
    * @param sentence what it does, for the operator
    */
   public record Plan(
       MembershipRequested request,
       String name,
       NodeId successor,
-      @Nullable Long ticket,
+      @Nullable Long nonce,
       String sentence) {}
 
   private record Application(Applicant applicant, long atNanos) {}
@@ -129,7 +129,7 @@ public final class Succession {
         .removeIf(
             each ->
                 nowNanos - each.atNanos() > APPLICATION_NANOS
-                    || grants.containsKey(each.applicant().ticket()));
+                    || grants.containsKey(each.applicant().nonce()));
     obstacles.clear();
     if (status.role() != RoleName.LEADER || now.isJoint() || isChanging) {
       return null;
@@ -144,8 +144,8 @@ public final class Succession {
    */
   public void ended(Plan plan, boolean isDone) {
     isChanging = false;
-    if (isDone && plan.ticket() != null) { // Keeps U2.
-      grants.put(plan.ticket(), plan.successor());
+    if (isDone && plan.nonce() != null) { // Keeps U2.
+      grants.put(plan.nonce(), plan.successor());
     }
   }
 
@@ -202,7 +202,7 @@ public final class Succession {
         request(now, target),
         applicant.name(),
         successor,
-        applicant.ticket(),
+        applicant.nonce(),
         "it has started empty, and the learner %s succeeds %s".formatted(successor, lost));
   }
 

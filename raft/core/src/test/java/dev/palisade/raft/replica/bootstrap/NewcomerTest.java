@@ -200,7 +200,7 @@ class NewcomerTest {
   }
 
   @Test
-  void anEmptyFolderTakesOnlyTheIdThatItsOwnTicketGets() {
+  void anEmptyFolderTakesOnlyTheIdThatItsOwnNonceGets() {
     Newcomer node = replacing(new Founding(EMPTY, N1));
     Running unaware = new Running(7, EMPTY, THREE, List.of());
     assertThat(decide(node, unaware, unaware)).isEqualTo(WAIT);

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds the former peers that still run, from its creation on. One thread asks. */
-public final class RollCall {
+public final class FormerPeerProbe {
   private static final int CONNECT_MILLIS = 2_000;
 
   private final Founder founder;
@@ -29,7 +29,7 @@ public final class RollCall {
   /**
    * @param own what this node answers, and no other
    */
-  RollCall(Founder founder, PeerState.Founding own, Collection<String> peers) {
+  FormerPeerProbe(Founder founder, PeerState.Founding own, Collection<String> peers) {
     this.founder = founder;
     this.own = own;
     this.peers = peers;
@@ -46,7 +46,7 @@ public final class RollCall {
 
   /** Those that have called or accept a connection, by address, even if they then say nothing. */
   SortedMap<String, PeerState> present() {
-    Set<String> found = new TreeSet<>(peers.stream().filter(RollCall::listens).toList());
+    Set<String> found = new TreeSet<>(peers.stream().filter(FormerPeerProbe::listens).toList());
     found.addAll(callers);
     SortedMap<String, PeerState> answers = new TreeMap<>();
     for (String peer : found) {
