@@ -6,16 +6,19 @@ import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
+import dev.palisade.sim.world.StaleNames;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes disks out of machines, puts old ones back, and starts empty twins that no peer can dial.
  * Each disk is a {@link SimNode}. Nobody requests a change of the members. The first machine keeps
- * its disk unless there is an archive. Not thread-safe.
+ * its disk unless there is an archive. For empty processes, names may lead to other machines. Not
+ * thread-safe.
  */
 public final class LostDisks {
   /** How many ids the leaders can give. */
@@ -41,6 +45,7 @@ public final class LostDisks {
 
   private final World world;
   private final Rng rng;
+  private final StaleNames names;
   private final Charter charter;
   private final boolean hasArchive;
 
@@ -57,6 +62,7 @@ public final class LostDisks {
   public LostDisks(World world) {
     this.world = world;
     rng = Rng.of(world.seed(), "lost disks");
+    names = new StaleNames(world.scheduler(), world.trace(), Rng.of(world.seed(), "names"));
     hasArchive = rng.chance(0.5);
     isOneAtATime = rng.chance(0.6);
     world.nodes().forEach(node -> node.install(FeatureLevel.newest()));
@@ -145,6 +151,7 @@ public final class LostDisks {
               .findFirst()
               .orElse(machine);
     }
+    names.move(machines.stream().map(each -> each.address.peer()).toList(), faultsUntilNanos);
     int kind = rng.below(10);
     if (kind < 2 || ++emptyStarts > MOST_EMPTY_STARTS) {
       machine.insert(rng.pick(machine.disks));
@@ -170,6 +177,54 @@ public final class LostDisks {
     return Objects.requireNonNullElse(world.oracles().applied().membership(), world.membership());
   }
 
+  /** It lasts until a question fails or the process drops it, or the machine gets another disk. */
+  private record Connection(Machine to, int stops) {}
+
+  /** An empty process has the links of its machine's newest disk; a twin reaches all. */
+  private final class Connections implements EmptyProcess.Peers {
+    private final Machine from;
+    private final boolean isTwin;
+    private final TreeMap<String, Connection> open = new TreeMap<>();
+
+    Connections(Machine from, boolean isTwin) {
+      this.from = from;
+      this.isTwin = isTwin;
+    }
+
+    @Override
+    public void ask(String peer, @Nullable Applicant applicant, Consumer<Answer> answer) {
+      Machine other =
+          open.get(peer) instanceof Connection(var to, var stops) && stops == to.stops
+              ? to
+              : resolve(peer);
+      open.put(peer, new Connection(other, other.stops));
+      boolean connects =
+          isTwin || world.network().connects(from.disks.getLast().id(), other.disks.getLast().id());
+      if (connects && other.empty != null) {
+        answer.accept(other.answer(other.empty.state(), null));
+      } else if (connects && other.disk instanceof SimNode node && node.isRunning()) {
+        node.deliver(
+            () -> answer.accept(other.answer(node.describe(charter, applicant), node.id())));
+      } else {
+        disconnect(peer);
+        answer.accept(Answer.failure(new PeerState.Silent("no connection", false)));
+      }
+    }
+
+    @Override
+    public void disconnect(String peer) {
+      open.remove(peer);
+    }
+
+    private Machine resolve(String name) {
+      String found = names.resolve(from.address.peer(), name);
+      return machines.stream()
+          .filter(each -> each.address.peer().equals(found))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
   /** It runs either the node of a disk, or an empty process. */
   private final class Machine {
     private final NodeId founder;
@@ -180,6 +235,7 @@ public final class LostDisks {
 
     private @Nullable SimNode disk;
     private @Nullable EmptyProcess empty;
+    private int stops;
 
     Machine(NodeId founder, MemberAddress address) {
       this.founder = founder;
@@ -238,31 +294,17 @@ public final class LostDisks {
           world,
           rng,
           newcomer,
-          (peer, applicant, answer) -> ask(isTwin, peer, applicant, answer),
+          new Connections(this, isTwin),
           isTwin ? LostDisks.this::take : this::run);
     }
 
-    /** An empty process has the links of the machine's newest disk; a twin reaches all. */
-    private void ask(
-        boolean isTwin, String peer, @Nullable Applicant applicant, Consumer<PeerState> answer) {
-      Machine other =
-          machines.stream()
-              .filter(each -> each.address.peer().equals(peer))
-              .findFirst()
-              .orElseThrow();
-      boolean connects =
-          isTwin || world.network().connects(disks.getLast().id(), other.disks.getLast().id());
-      if (connects && other.empty != null) {
-        answer.accept(other.empty.state());
-      } else if (connects && other.disk instanceof SimNode node && node.isRunning()) {
-        node.deliver(() -> answer.accept(node.describe(charter, applicant)));
-      } else {
-        answer.accept(new PeerState.Silent("no connection", false));
-      }
+    Answer answer(PeerState state, @Nullable NodeId id) {
+      return new Answer(state, Sender.of(address.peer(), address, id));
     }
 
     private void stop(String why) {
       world.trace().note(address.peer() + " " + why);
+      stops++;
       if (disk != null) {
         disk.takeAway();
         disk = null;

@@ -3,6 +3,7 @@ package dev.palisade.sim.founding;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.Charter;
@@ -10,8 +11,10 @@ import dev.palisade.raft.replica.bootstrap.Decision;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.replica.bootstrap.Sender;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class Host {
   private static final long TURN = 100_000_000;
 
+  /**
+   * It lasts until a question fails or the newcomer drops it, or until one of the two processes
+   * ends.
+   */
+  private record Connection(Host to, long process) {}
+
   private final FoundingTrial trial;
   final MemberAddress address;
+  private final boolean answersAsOlderRelease;
 
   /** Its flags as a founder; null if they say that it joins. */
   private PeerState.@Nullable Founding flags;
@@ -40,6 +50,7 @@ final class Host {
 
   private @Nullable Newcomer newcomer;
   private final TreeSet<String> asking = new TreeSet<>();
+  private final TreeMap<String, Connection> connections = new TreeMap<>();
   private long process;
   private boolean isUp;
   private boolean wasRefused;
@@ -47,6 +58,7 @@ final class Host {
   Host(FoundingTrial trial, MemberAddress address) {
     this.trial = trial;
     this.address = address;
+    answersAsOlderRelease = trial.releases.chance(0.2);
   }
 
   boolean hasNode() {
@@ -88,12 +100,17 @@ final class Host {
     isUp = false;
     newcomer = null;
     asking.clear();
+    connections.clear();
   }
 
   private void restart() {
+    restartAfter(trial.downtime());
+  }
+
+  void restartAfter(long nanos) {
     stop();
     after(
-        trial.downtime(),
+        nanos,
         () -> {
           isUp = true;
           if (identity != null) {
@@ -178,19 +195,48 @@ final class Host {
     after(
         trial.delay(),
         () -> {
-          Host other = trial.reach(this, peer);
-          PeerState state =
-              other == null ? new PeerState.Silent("lost", false) : other.answer(this);
+          Host other = connect(peer);
+          Answer answer =
+              other == null
+                  ? Answer.failure(new PeerState.Silent("lost", false))
+                  : other.answer(this);
           after(
               trial.delay(),
               () -> {
                 asking.remove(peer);
-                deciding.answered(peer, state);
+                if (deciding.answered(peer, answer)) {
+                  connections.remove(peer);
+                }
               });
         });
   }
 
-  private PeerState answer(Host caller) {
+  /** Null if the question is lost. Only a new connection resolves the name. */
+  private @Nullable Host connect(String peer) {
+    Host other =
+        trial.reach(
+            this,
+            connections.remove(peer) instanceof Connection open && open.process == open.to.process
+                ? open.to.address.peer()
+                : trial.names.resolve(address.peer(), peer));
+    if (other != null && other.isUp) {
+      connections.put(peer, new Connection(other, other.process));
+    }
+    return other;
+  }
+
+  private Answer answer(Host caller) {
+    PeerState state = stateFor(caller);
+    if (state instanceof PeerState.Silent) {
+      return Answer.failure(state);
+    }
+    return answersAsOlderRelease
+        ? Answer.ofOlderRelease(state, address.peer())
+        : new Answer(
+            state, Sender.of(address.peer(), address, identity == null ? null : identity.self()));
+  }
+
+  private PeerState stateFor(Host caller) {
     if (newcomer != null) {
       newcomer.calledBy(caller.address.peer(), trial.scheduler.nowNanos());
       return newcomer.state();
@@ -206,8 +252,10 @@ final class Host {
       appliedConfiguration = trial.oracle.configurations().size() - 1;
     }
     for (MemberAddress member : members().addresses().values()) {
-      Host other = trial.reach(this, member.peer());
-      if (other != null && other.answer(this) instanceof PeerState.Running running) {
+      Host other = trial.reach(this, trial.names.resolve(address.peer(), member.peer()));
+      if (other != null
+          && other.stateFor(this) instanceof PeerState.Running running
+          && other.address.equals(member)) { // Links check the ids of both ends.
         roster.addAll(running.haveRun());
       }
     }
