@@ -6,6 +6,10 @@ import java.util.List;
 
 /** A founder that needs only a majority, and enters the cluster that others have begun. */
 final class PlainFounder implements Mode {
+  /** A member that was added later is in no list of founders, but it calls once a second. */
+  private static final long LISTEN_NANOS = 1_500_000_000L;
+
+  private final Streak listening = new Streak();
   private final PeerAnswers answers;
   private final Founders founders;
   private final Admission admission;
@@ -48,9 +52,12 @@ final class PlainFounder implements Mode {
     }
     admission.noPeerRuns(nowNanos);
     boolean mayVote = hasQuorum() && !founders.wouldHideData(List.of(), nowNanos);
-    return admission.hasAskedEnough(mayVote, hasData(), founders.patienceNanos(), nowNanos)
-        ? founders.vote(nowNanos)
-        : new Decision.Wait();
+    listening.observe(true, nowNanos);
+    if (!admission.hasAskedEnough(mayVote, hasData(), founders.patienceNanos(), nowNanos)) {
+      return new Decision.Wait();
+    }
+    Decision voted = founders.vote(nowNanos);
+    return hasData() || listening.hasLasted(LISTEN_NANOS, nowNanos) ? voted : new Decision.Wait();
   }
 
   @Override
