@@ -9,10 +9,14 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
 /**
  * Changes that RocksDB does not have yet. They are appended to one array, which a hash table
@@ -57,6 +61,12 @@ final class Memtable {
 
   private static final int FIRST_BYTES = 256 << 10;
 
+  /**
+   * A write to RocksDB needs a copy of its rows, so a large table takes several. Most tables of
+   * short rows take one, which is cheaper.
+   */
+  static final int PART_BYTES = 8 << 20;
+
   private final int capacity;
 
   /** Grows by copies, so an earlier array stays valid for the entries that it had. */
@@ -68,6 +78,7 @@ final class Memtable {
   private final AtomicReferenceArray<@Nullable SortedEntries> sorted =
       new AtomicReferenceArray<>(TABLES);
   private final AtomicInteger readers = new AtomicInteger();
+  private final List<Integer> cuts = new ArrayList<>();
 
   /** Where the next entry begins; only the thread that adds uses it. */
   private int next = FIRST;
@@ -129,7 +140,12 @@ final class Memtable {
    * drops versions of keys.
    */
   boolean add(Batch batch) {
-    growTo(next - FIRST + bytesOf(batch));
+    long bytes = bytesOf(batch);
+    growTo(next - FIRST + bytes);
+    int partBytes = next - (cuts.isEmpty() ? FIRST : cuts.getLast());
+    if (bytes > 0 && partBytes > 0 && partBytes + bytes > PART_BYTES) {
+      cuts.add(next);
+    }
     int versions = versionBytes;
     boolean dropsVersions = false;
     for (Batch.Change change : batch.changes()) {
@@ -238,20 +254,24 @@ final class Memtable {
     return Arrays.copyOfRange(entries, from, from + (int) INTS.get(entries, entry + VALUE_LENGTH));
   }
 
-  /** Adds a change to a batch for RocksDB; returns false if the batch has no room for it. */
-  boolean copyTo(int entry, TableFiles.BatchRep batch) {
+  /** Adds a change to a batch for RocksDB. */
+  void copyTo(int entry, NativeBatch batch) throws RocksDBException {
     int value = endOfKey(entry);
     int valueBytes = (int) INTS.get(entries, entry + VALUE_LENGTH);
     int key = startOfKey(entry);
-    if (!batch.hasRoomFor((long) value - key + Math.max(0, valueBytes))) {
-      return false;
-    }
     if (valueBytes == DELETED) {
       batch.delete(entries, key, value - key);
     } else {
       batch.put(entries, key, value - key, value, valueBytes);
     }
-    return true;
+  }
+
+  /**
+   * Ends of batches that divide it into parts of at most {@link #PART_BYTES}, or of one batch; no
+   * further batch may be added.
+   */
+  IntStream cuts() {
+    return cuts.stream().mapToInt(Integer::intValue);
   }
 
   /** The array in which the keys are. */
@@ -347,6 +367,7 @@ final class Memtable {
         order.clear();
       }
     }
+    cuts.clear();
     changes = 0;
     versionBytes = 0;
     next = FIRST;

@@ -27,7 +27,7 @@ final class MergeTurns {
 
   /** Call this at least once a second. */
   void look(boolean isInTurn) throws RocksDBException {
-    int files = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
+    int files = newFiles(db);
 
     boolean isDue = files >= FILES_IN_TURN && isInTurn;
     int wanted = isDue ? FILES_IN_TURN : FILES_OUT_OF_TURN;
@@ -39,6 +39,11 @@ final class MergeTurns {
               .build());
       trigger = wanted;
     }
+  }
+
+  /** How many files of memtables are not merged yet. */
+  static int newFiles(RocksDB db) throws RocksDBException {
+    return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
   }
 
   /**

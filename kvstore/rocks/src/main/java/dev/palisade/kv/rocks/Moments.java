@@ -1,9 +1,11 @@
 package dev.palisade.kv.rocks;
 
+import dev.palisade.kv.state.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -18,12 +20,14 @@ import org.rocksdb.Snapshot;
 final class Moments implements Memtables.Files {
   private final RocksDB db;
   private final TableFiles files;
+  private final Function<RocksDBException, StoreException> failed;
   private final Set<Moment> open = ConcurrentHashMap.newKeySet();
 
   /** Together they are the whole store. They stay valid until their moment is closed. */
   record Rows(Memtables.View recent, Snapshot ofFiles, ReadOptions asOf) {}
 
-  Moments(RocksDB db, TableFiles files) {
+  Moments(RocksDB db, TableFiles files, Function<RocksDBException, StoreException> failed) {
+    this.failed = failed;
     this.db = db;
     this.files = files;
   }
@@ -42,7 +46,7 @@ final class Moments implements Memtables.Files {
   }
 
   @Override
-  public void add(Memtable table) throws RocksDBException {
+  public void add(Memtable table) {
     int[] limits =
         open.stream()
             .mapToInt(each -> each.rows.recent().limitIn(table))
@@ -50,7 +54,11 @@ final class Moments implements Memtables.Files {
             .distinct()
             .sorted()
             .toArray();
-    files.add(table, limits, limit -> open.forEach(each -> each.moveIfAt(table, limit)));
+    try {
+      files.add(table, limits, limit -> open.forEach(each -> each.moveIfAt(table, limit)));
+    } catch (RocksDBException failure) {
+      throw failed.apply(failure);
+    }
   }
 
   @Override

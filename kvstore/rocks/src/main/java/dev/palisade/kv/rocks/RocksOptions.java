@@ -34,6 +34,12 @@ final class RocksOptions implements AutoCloseable {
 
   private static final int BLOCK_BYTES = 8 << 10;
 
+  /** From 128 KiB on, malloc maps fresh pages each time. */
+  private static final int ARENA_BLOCK_BYTES = 96 << 10;
+
+  /** No level has so many files. */
+  private static final int NEVER = 1 << 30;
+
   /** A shorter row costs less in every merge than its own read from a file would. */
   static final int LEAST_BLOB_BYTES = 1 << 10;
 
@@ -80,8 +86,8 @@ final class RocksOptions implements AutoCloseable {
         .setTableFormatConfig(tables)
         // The memtables of the store decide what is written when. In the order of keys, one thread
         // is fastest.
-        .setWriteBufferSize(TableFiles.RESERVED_BYTES)
-        .setArenaBlockSize(TableFiles.CHUNK_BYTES)
+        .setWriteBufferSize(writeBufferBytes(Memtables.WORTH_A_FILE_BYTES))
+        .setArenaBlockSize(ARENA_BLOCK_BYTES)
         .setAllowConcurrentMemtableWrite(false)
         .setMinBlobSize(LEAST_BLOB_BYTES)
         .setBlobFileSize(64L << 20)
@@ -92,8 +98,12 @@ final class RocksOptions implements AutoCloseable {
         .setCompressionPerLevel(COMPRESSION)
         .setLevelCompactionDynamicLevelBytes(true)
         .setLevel0FileNumCompactionTrigger(8)
-        .setLevel0SlowdownWritesTrigger(40)
-        .setLevel0StopWritesTrigger(48)
+        // No call waits for merges inside RocksDB, where nothing could end the wait; TableFiles
+        // waits.
+        .setLevel0SlowdownWritesTrigger(NEVER)
+        .setLevel0StopWritesTrigger(NEVER)
+        .setSoftPendingCompactionBytesLimit(0)
+        .setHardPendingCompactionBytesLimit(0)
         // A list reads each blob file in order, so the kernel should read ahead.
         .setAdviseRandomOnOpen(false)
         .setMaxBackgroundJobs(2)
@@ -109,9 +119,18 @@ final class RocksOptions implements AutoCloseable {
         .setStatsDumpPeriodSec(0);
   }
 
+  /**
+   * A memtable of the store fits, and so becomes one file. It is no larger, because RocksDB wants
+   * so much free space on top of what a merge needs, once one has found none.
+   */
+  private static long writeBufferBytes(int memtableBytes) {
+    return 2L * Math.max(memtableBytes, Memtables.WORTH_A_FILE_BYTES);
+  }
+
   /** Options for a database that is written to; creates it if it is missing. */
   static RocksOptions live(StoreSizes sizes) {
     RocksOptions live = new RocksOptions(sizes.blockCacheBytes());
+    live.options.setWriteBufferSize(writeBufferBytes(sizes.memtableBytes()));
     // A level that is smaller than one merge of new files would only pass them on.
     live.options.setMaxBytesForLevelBase(64L * sizes.memtableBytes() / 3);
     live.options.setMaxOpenFiles(sizes.openFiles());

@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the state of a replica in one folder: the live database, its snapshots, and a pointer to
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * receiving/               a snapshot that is being fetched
  * quarantined/             an earlier state that was damaged; kept until the next snapshot
  * CONDEMNED                says that the state is wrong and must not be used again
+ * CHECKED.tmp              says that a start need not check all rows
  * </pre>
  *
  * {@link #open} removes what a crash left unfinished.
@@ -47,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * SnapshotStore} other than {@link #read}, and only the applying thread may call {@link #restore}.
  */
 public final class RocksState implements StateStorage, SnapshotStore, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.state");
   private static final String RECEIVING = "receiving";
 
   /** The time between two checks of all rows. */
@@ -62,6 +66,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
 
   private final Path folder;
   private final StatePointer pointer;
+  private final CheckedMark checked;
   private final SnapshotFolder snapshots;
   private final StoreSizes sizes;
   private final Steps steps;
@@ -98,6 +103,8 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     this.steps = steps;
     this.jobs = jobs;
     this.scrubEvery = scrubEvery;
+    checked = new CheckedMark(folder);
+    store.onFailure(checked::remove);
   }
 
   /**
@@ -168,10 +175,32 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     for (String name : DurableFiles.names(folder)) {
       Path path = folder.resolve(name);
       boolean isDatabase = StatePointer.numberOf(name) > 0;
-      if ((isDatabase && !path.equals(database)) || name.endsWith(".tmp")) {
+      boolean isDraft = name.endsWith(".tmp") && !name.equals(CheckedMark.NAME);
+      if ((isDatabase && !path.equals(database)) || isDraft) {
         DurableFiles.delete(path);
       }
     }
+  }
+
+  /**
+   * Checks all rows, unless they were checked after the last error of the store, the last installed
+   * snapshot and the last run of an older release. The hash that replicas compare is stored with
+   * the position, so it does not show missing rows. Call it before anything writes.
+   *
+   * @throws StateDamagedException if the rows do not match that hash
+   * @throws StoreException if the disk fails
+   */
+  public void checkRowsIfInDoubt() {
+    if (checked.exists()) {
+      return;
+    }
+    long removals = checked.removals();
+    long bytes = store.figures().fileBytes();
+    if (bytes > 0) {
+      LOG.info("checking all rows of the state, {} MiB", Math.ceilDiv(bytes, 1 << 20));
+    }
+    requireWhole(store);
+    checked.set(removals);
   }
 
   @Override
@@ -252,6 +281,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   Snapshot take(Membership initial, Supplier<Runnable> pauses) throws IOException {
     long began = System.nanoTime();
     Path draft = snapshots.draft("taking");
+    long removals = checked.removals();
     try {
       synchronized (replacing) {
         store.checkpoint(draft);
@@ -264,6 +294,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
       store.verify(draft, isScrubDue ? Set.of() : known.keySet(), pauses.get());
       if (isScrubDue) {
         scrub(draft);
+        checked.set(removals);
       }
       Snapshot taken =
           snapshots.add(SnapshotFolder.survey(draft, known, initial, pauses.get()), draft, false);
@@ -284,10 +315,14 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
    */
   private void scrub(Path checkpoint) {
     try (RocksStore view = RocksStore.view(checkpoint)) {
-      String defect = Scrub.defectOf(view);
-      if (defect != null) {
-        throw new StateDamagedException("the store in " + database + ": " + defect, null);
-      }
+      requireWhole(view);
+    }
+  }
+
+  private void requireWhole(Store rows) {
+    String defect = Scrub.defectOf(rows);
+    if (defect != null) {
+      throw new StateDamagedException("the store in " + database + ": " + defect, null);
     }
   }
 
@@ -372,7 +407,14 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
       steps.done("copied");
       RocksStore opened = openChecked(fresh, manifest);
       steps.done("opened");
-      pointer.write(next);
+      opened.onFailure(checked::remove);
+      checked.remove(); // An older release may have taken the snapshot.
+      try {
+        pointer.write(next);
+      } catch (IOException e) {
+        opened.abandon(); // The pointer may name it, and the next start needs its lock.
+        throw e;
+      }
       steps.done("pointed");
       synchronized (closing) {
         store.abandon();

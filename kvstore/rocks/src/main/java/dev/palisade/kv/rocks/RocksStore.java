@@ -63,6 +63,7 @@ public final class RocksStore implements Store {
 
   private @Nullable StagedFiles staged;
   private @Nullable Runnable whileWaiting;
+  private volatile Runnable onFailure = () -> {};
 
   /**
    * Opens the store in this directory, and creates the directory if it is missing.
@@ -103,7 +104,7 @@ public final class RocksStore implements Store {
       throw damaged;
     }
     files = new TableFiles(db);
-    moments = new Moments(db, files);
+    moments = new Moments(db, files, failure -> failed("write to", failure));
     scratch = new ScratchFiles(directory, ScratchFiles.MOST_BYTES);
     memtables =
         new Memtables(
@@ -112,7 +113,7 @@ public final class RocksStore implements Store {
             moments);
     garbage = new BlobGarbage(db, directory);
     batchReads = new BatchReads(db, key -> read(key, null));
-    reclaim = new SpaceReclaim(db, files, garbage);
+    reclaim = new SpaceReclaim(db, files, garbage, options.forDatabase().writeBufferSize());
     merges = new MergeTurns(db);
     absent =
         new AbsentKeys(
@@ -375,7 +376,7 @@ public final class RocksStore implements Store {
         figure("block-cache-usage"),
         figure("estimate-pending-compaction-bytes"),
         figure("num-running-compactions"),
-        figure("is-write-stopped") > 0);
+        files.awaitsMerge());
   }
 
   /**
@@ -455,7 +456,13 @@ public final class RocksStore implements Store {
     }
   }
 
+  /** Sets what runs before an error of the disk or of RocksDB is thrown, on any thread. */
+  void onFailure(Runnable listener) {
+    onFailure = listener;
+  }
+
   private StoreException failed(String doing, Exception failure) {
+    onFailure.run();
     String message = "cannot " + doing + " the store in " + directory + ": " + failure.getMessage();
     return isDamage(failure)
         ? new StateDamagedException(message, failure)
@@ -466,8 +473,7 @@ public final class RocksStore implements Store {
   private static boolean isDamage(Exception failure) {
     Status status = failure instanceof RocksDBException rocks ? rocks.getStatus() : null;
     return status != null
-        && (status.getCode() == Status.Code.Corruption
-            || String.valueOf(status.getState()).contains("No such file"));
+        && (status.getCode() == Status.Code.Corruption || SystemErrors.isMissingFile(status));
   }
 
   /** A batch that enters the database as files, in one change of its manifest. */

@@ -17,6 +17,7 @@ import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,7 @@ final class SpaceReclaim {
   private final RocksDB db;
   private final TableFiles files;
   private final BlobGarbage garbage;
+  private final long writeBufferBytes;
   private final AtomicBoolean isWished = new AtomicBoolean();
   private final AtomicLong pieces = new AtomicLong();
 
@@ -60,7 +62,8 @@ final class SpaceReclaim {
   /** The blob files that it found then. Clients may make garbage in newer ones for ever. */
   private Set<String> blobFiles = Set.of();
 
-  SpaceReclaim(RocksDB db, TableFiles files, BlobGarbage garbage) {
+  SpaceReclaim(RocksDB db, TableFiles files, BlobGarbage garbage, long writeBufferBytes) {
+    this.writeBufferBytes = writeBufferBytes;
     this.garbage = garbage;
     this.db = db;
     this.files = files;
@@ -107,7 +110,10 @@ final class SpaceReclaim {
         stuck(needed, free);
         return;
       }
-      rewrite(all, from, last);
+      if (!rewrite(all, from, last)) {
+        stuck(2 * piece + writeBufferBytes, freeBytes.getAsLong()); // What RocksDB asks for now.
+        return;
+      }
       next = last == null ? null : Arrays.copyOf(last, last.length + 1);
       wasStuck = false;
       isCollecting = true;
@@ -125,7 +131,8 @@ final class SpaceReclaim {
     }
   }
 
-  private void rewrite(List<LiveFileMetaData> all, byte[] from, byte @Nullable [] last)
+  /** Returns false if RocksDB lacks the room for it. */
+  private boolean rewrite(List<LiveFileMetaData> all, byte[] from, byte @Nullable [] last)
       throws RocksDBException {
     pieces.incrementAndGet();
     int deepest = deepestLevel(all);
@@ -143,9 +150,23 @@ final class SpaceReclaim {
       if (wasHeld) {
         options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
       }
-      // RocksDB first flushes its own memtable, which must not hold a part of a batch.
       files.between(() -> db.compactRange(db.getDefaultColumnFamily(), first, last, options));
+      return true;
+    } catch (RocksDBException failure) {
+      if (isRefusal(failure) || SystemErrors.isNoSpace(failure)) {
+        return false;
+      }
+      throw failure;
     }
+  }
+
+  /**
+   * After a merge has found no space, RocksDB refuses those that might not fit. Java has no name
+   * for that status, {@code CompactionTooLarge}.
+   */
+  private static boolean isRefusal(RocksDBException failure) {
+    return failure.getStatus() instanceof Status status
+        && status.getCode() == Status.Code.Undefined;
   }
 
   /** How many pieces it has begun to rewrite. */

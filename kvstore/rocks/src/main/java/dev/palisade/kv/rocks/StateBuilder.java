@@ -40,6 +40,9 @@ public final class StateBuilder {
   /** Null if it may use the whole process. */
   private final @Nullable Runnable pause;
 
+  /** Whether the rows of the database were found to match their hash. */
+  private boolean isChecked;
+
   private StateBuilder(Path folder, @Nullable Runnable pause) {
     this.pause = pause;
     this.folder = folder;
@@ -105,6 +108,7 @@ public final class StateBuilder {
     try (Store view = paused(RocksStore.view(database))) {
       StateSummary found = StateSummary.of(view);
       requireSame("state hash", found.stateHash(), StateSummary.recomputedHash(view));
+      isChecked = true;
       return found;
     } catch (StateDamagedException e) {
       throw new WrongStateException(String.valueOf(e.getMessage()), e);
@@ -170,6 +174,7 @@ public final class StateBuilder {
 
   /** Removes the result of {@link #copy}. */
   public void drop() throws IOException {
+    isChecked = false;
     DurableFiles.delete(database);
   }
 
@@ -187,6 +192,10 @@ public final class StateBuilder {
   public Snapshot finish(Membership members, Continuation continuation) throws IOException {
     DurableFiles.sync(folder);
     new StatePointer(folder).write(StatePointer.database(1));
+    if (isChecked) {
+      CheckedMark mark = new CheckedMark(folder);
+      mark.set(mark.removals());
+    }
     try (RocksState state = RocksState.open(folder)) {
       KvStateMachine machine = new KvStateMachine(state.store());
       if (machine.featureLevel() > FeatureLevel.newest()) {

@@ -1,5 +1,7 @@
 package dev.palisade.kv.rocks;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,20 +14,19 @@ import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
  * Writes memtables to files of a database: it adds their rows to RocksDB's own memtable, in the
- * order of their keys, which is cheap, and has that one flushed. Until then, a crash loses all of
- * them. While RocksDB has too many files to merge, this waits. Thread-safe.
+ * order of their keys, which is cheap, and has that one flushed. While RocksDB has too many files
+ * to merge, this waits. Thread-safe.
+ *
+ * <p>T1: each write to RocksDB leads from the state after one batch to the state after a later one.
+ * RocksDB keeps a write whole, so it may flush at any moment, as it does after an error.
  */
 final class TableFiles implements AutoCloseable {
-  /** From 128 KiB on, malloc maps fresh pages each time. */
-  static final int CHUNK_BYTES = 96 << 10;
-
-  /** More than any memtable, so that RocksDB never writes a part of one by itself. */
-  static final long RESERVED_BYTES = 1L << 30;
+  /** With so many new files, the next one waits for a merge, or reads would get slow. */
+  static final int MOST_NEW_FILES = 40;
 
   /** A wide deletion answers renewals this often while it waits for the files. */
   static final long STEP_MILLIS = 20;
@@ -33,8 +34,8 @@ final class TableFiles implements AutoCloseable {
   private final ReentrantLock turn = new ReentrantLock(true);
   private final RocksDB db;
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-  private final FlushOptions whole =
-      new FlushOptions().setWaitForFlush(true).setAllowWriteStall(false);
+  private final FlushOptions whole = new FlushOptions().setWaitForFlush(true);
+  private volatile boolean awaitsMerge;
 
   private volatile boolean mayWriteBlobs;
   private boolean writesBlobs;
@@ -54,13 +55,15 @@ final class TableFiles implements AutoCloseable {
   }
 
   /**
-   * The same in stages: the database passes through the state at each of these limits.
+   * The same, and the database passes through the state at each of these limits.
    *
-   * @param limits ascending
-   * @param reached gets each limit while the database has exactly the changes below it
+   * @param limits ends of batches before the end of the table
+   * @param reached gets each of these limits, and maybe others, while the database has exactly the
+   *     changes below it
    */
   void add(Memtable table, int[] limits, IntConsumer reached) throws RocksDBException {
-    between(() -> addInStages(table, limits, reached));
+    int[] all = IntStream.concat(Arrays.stream(limits), table.cuts()).distinct().sorted().toArray();
+    between(() -> addInStages(table, all, reached));
   }
 
   private void addInStages(Memtable table, int[] limits, IntConsumer reached)
@@ -69,18 +72,23 @@ final class TableFiles implements AutoCloseable {
       db.setOptions(MutableColumnFamilyOptions.builder().setEnableBlobFiles(true).build());
       writesBlobs = true;
     }
-    BatchRep rows = new BatchRep(CHUNK_BYTES);
     List<IntStream.Builder> stages = stagesOf(table, limits);
+    int from = Memtable.FIRST;
     for (int i = 0; i < limits.length; i++) {
-      copy(table, stages.get(i).build().toArray(), Memtable.NONE, rows);
-      write(rows);
-      reached.accept(limits[i]);
+      try (NativeBatch rows = new NativeBatch(limits[i] - from)) {
+        copy(table, stages.get(i).build().toArray(), from, rows);
+        rows.writeTo(db, unlogged); // Keeps T1.
+      }
+      from = limits[i];
+      reached.accept(from);
     }
-    int rest = limits.length == 0 ? Memtable.NONE : limits[limits.length - 1];
-    for (int code = 0; code < Memtable.TABLES; code++) {
-      copy(table, table.allSorted(code), rest, rows);
+    try (NativeBatch rows = new NativeBatch(table.end() - from)) {
+      for (int code = 0; code < Memtable.TABLES; code++) {
+        copy(table, table.allSorted(code), from, rows);
+      }
+      rows.writeTo(db, unlogged); // Keeps T1.
     }
-    write(rows);
+    awaitMerge();
     db.flush(whole);
   }
 
@@ -101,23 +109,36 @@ final class TableFiles implements AutoCloseable {
     return stages;
   }
 
-  private void copy(Memtable table, int[] entries, int fromEntry, BatchRep rows)
+  private void copy(Memtable table, int[] entries, int fromEntry, NativeBatch rows)
       throws RocksDBException {
     for (int entry : entries) {
-      if (entry >= fromEntry && !table.copyTo(entry, rows)) {
-        write(rows);
+      if (entry >= fromEntry) {
         table.copyTo(entry, rows);
       }
     }
   }
 
-  private void write(BatchRep rows) throws RocksDBException {
-    if (!rows.isEmpty()) {
-      try (WriteBatch batch = new WriteBatch(rows.toBytes())) {
-        db.write(unlogged, batch);
+  /**
+   * Waits only for a merge that runs, and only until one fails. RocksDB's own limits would wait for
+   * ever if merges keep finding no space, and so would the deletions that free some.
+   */
+  private void awaitMerge() throws RocksDBException {
+    long failures = db.getLongProperty("rocksdb.background-errors");
+    try {
+      while (MergeTurns.newFiles(db) >= MOST_NEW_FILES
+          && db.getLongProperty("rocksdb.num-running-compactions") > 0
+          && db.getLongProperty("rocksdb.background-errors") == failures) {
+        awaitsMerge = true;
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(STEP_MILLIS));
       }
-      rows.clear();
+    } finally {
+      awaitsMerge = false;
     }
+  }
+
+  /** Whether a memtable waits because there are too many new files. */
+  boolean awaitsMerge() {
+    return awaitsMerge;
   }
 
   /**
@@ -170,81 +191,5 @@ final class TableFiles implements AutoCloseable {
   public void close() {
     whole.close();
     unlogged.close();
-  }
-
-  /**
-   * A batch in RocksDB's own serialized form (rocksdb/db/write_batch.cc), so that one call passes
-   * many rows to native code: sequence (8 bytes, zero until it is written), count (4 bytes,
-   * little-endian), then for each row its type and its lengths as variable-length numbers, each
-   * before its bytes.
-   */
-  static final class BatchRep {
-    private static final int HEADER_BYTES = 12;
-    private static final int COUNT = 8;
-    private static final byte DELETION = 0;
-    private static final byte VALUE = 1;
-
-    /** The type and two lengths. */
-    private static final int MOST_OVERHEAD = 1 + 2 * 5;
-
-    private byte[] bytes;
-    private int length = HEADER_BYTES;
-    private int count;
-
-    BatchRep(int firstBytes) {
-      bytes = new byte[firstBytes];
-    }
-
-    boolean isEmpty() {
-      return count == 0;
-    }
-
-    /** Makes room for a row; false if it should go to the next batch. */
-    boolean hasRoomFor(long rowBytes) {
-      long needed = length + MOST_OVERHEAD + rowBytes;
-      if (needed <= bytes.length) {
-        return true;
-      }
-      if (count == 0) {
-        bytes = Arrays.copyOf(bytes, Math.toIntExact(needed));
-      }
-      return count == 0;
-    }
-
-    void put(byte[] from, int key, int keyBytes, int value, int valueBytes) {
-      bytes[length++] = VALUE;
-      add(from, key, keyBytes);
-      add(from, value, valueBytes);
-      count++;
-    }
-
-    void delete(byte[] from, int key, int keyBytes) {
-      bytes[length++] = DELETION;
-      add(from, key, keyBytes);
-      count++;
-    }
-
-    private void add(byte[] from, int start, int size) {
-      int rest = size;
-      while (rest >= 0x80) {
-        bytes[length++] = (byte) (rest | 0x80);
-        rest >>>= 7;
-      }
-      bytes[length++] = (byte) rest;
-      System.arraycopy(from, start, bytes, length, size);
-      length += size;
-    }
-
-    byte[] toBytes() {
-      for (int i = 0; i < Integer.BYTES; i++) {
-        bytes[COUNT + i] = (byte) (count >>> (8 * i));
-      }
-      return Arrays.copyOf(bytes, length);
-    }
-
-    void clear() {
-      length = HEADER_BYTES;
-      count = 0;
-    }
   }
 }

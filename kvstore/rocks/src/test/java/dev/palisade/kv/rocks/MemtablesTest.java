@@ -217,7 +217,7 @@ class MemtablesTest {
     try (options;
         RocksDB db = RocksDB.open(options.forDatabase(), directory.toString());
         TableFiles files = new TableFiles(db)) {
-      Moments moments = new Moments(db, files);
+      Moments moments = new Moments(db, files, cause -> new StoreException("", cause));
       Memtables tables = new Memtables(Jobs.withoutNode(), SMALL, moments);
       List<Moments.Moment> all = new ArrayList<>();
       for (int i = 0; i < 50; i++) {

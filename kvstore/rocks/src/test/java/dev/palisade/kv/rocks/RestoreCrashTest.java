@@ -1,8 +1,11 @@
 package dev.palisade.kv.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.raft.Snapshot;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +53,25 @@ class RestoreCrashTest {
             .containsExactly(StatePointer.NAME, isNew ? "db-2" : "db-1", "snapshots");
         again.state.restore(taken); // The replica continues with it.
         assertThat(again.hash()).as(step).isEqualTo(newHash);
+      }
+    }
+  }
+
+  @Test
+  void aRestoreThatCannotWriteThePointerCanBeRepeated() throws Exception {
+    Path folder = temporary.resolve("follower");
+    try (Replica leader = new Replica(temporary.resolve("leader"))) {
+      Entries.put(leader.state, 3);
+      Snapshot taken = leader.kept.take(Entries.INITIAL);
+      try (Replica follower = new Replica(folder)) {
+        assertThat(follower.fetch(taken, leader, Long.MAX_VALUE)).isTrue();
+        Files.createDirectory(folder.resolve(StatePointer.NAME + ".tmp"));
+        assertThatThrownBy(() -> follower.state.restore(taken)).isInstanceOf(IOException.class);
+      }
+
+      try (Replica again = new Replica(folder)) {
+        again.state.restore(taken);
+        assertThat(again.recomputedHash()).isEqualTo(leader.hash());
       }
     }
   }

@@ -1,11 +1,11 @@
 package dev.palisade.kv.server.disk;
 
+import dev.palisade.kv.rocks.SystemErrors;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.runtime.FileDisk;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
  * other process takes the folder, and nobody can unmount it. Not thread-safe.
  */
 public final class FullDisk implements AutoCloseable {
-  /** Java and RocksDB tell only the system's words for ENOSPC and EDQUOT. */
-  private static final Pattern NO_SPACE =
-      Pattern.compile("No space left on device|[Qq]uota exceeded");
-
   /** For the memtable that a start replays. */
   private static final long STATE_BYTES = 16L << 20;
 
@@ -41,8 +37,8 @@ public final class FullDisk implements AutoCloseable {
       if (cause instanceof SyncFailedException || cause instanceof Invariant.Violation) {
         return null;
       }
-      if (cause.getMessage() instanceof String said && NO_SPACE.matcher(said).find()) {
-        reason = said;
+      if (SystemErrors.isNoSpace(cause)) {
+        reason = String.valueOf(cause.getMessage());
       }
     }
     return reason;
