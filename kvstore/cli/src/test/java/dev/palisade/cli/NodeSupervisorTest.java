@@ -5,9 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.NodeFailedException;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
@@ -71,6 +79,31 @@ class NodeSupervisorTest {
   }
 
   @Test
+  void aStateWithAPositionButNotItsRowsIsDroppedBeforeTheNodeServes() throws IOException {
+    logSays(3);
+    loseTheRowsOfAPut();
+    NodeSupervisor run = new NodeSupervisor(commandLineNames(3), new NodeHalt());
+
+    run.start();
+
+    try {
+      assertThat(data.resolve("state/quarantined/db-1")).isDirectory();
+    } finally {
+      run.stop();
+    }
+  }
+
+  @Test
+  void theOnlyVoterRefusesToServeFromSuchAState() throws IOException {
+    logSays(1);
+    loseTheRowsOfAPut();
+
+    assertThatThrownBy(new NodeSupervisor(commandLineNames(1), new NodeHalt())::start)
+        .isInstanceOf(NodeFailedException.class)
+        .hasMessageContainingAll("the store in", "only voter", "palisade recover");
+  }
+
+  @Test
   void aStateThatIsAheadOfAnEmptyLogIsRefusedInASentence() throws IOException {
     NodeSupervisor first = new NodeSupervisor(commandLineNames(1), new NodeHalt());
     first.start();
@@ -83,6 +116,21 @@ class NodeSupervisorTest {
         .isInstanceOf(NodeFailedException.class)
         .hasMessageContaining("the log was emptied or replaced")
         .hasMessageContaining("under a new id");
+  }
+
+  private void loseTheRowsOfAPut() {
+    byte[] key = {'a'};
+    Request put = new Request(null, new Command.Put(key, new byte[1], List.of(), false));
+    try (RocksState state = RocksState.open(data.resolve("state"))) {
+      new KvStateMachine(state.store())
+          .apply(
+              List.of(
+                  new Entry(new EntryId(1, 1), EntryKind.COMMAND, 1, RequestCodec.encode(put))));
+      Batch loss = new Batch();
+      loss.delete(Layout.key(Layout.LATEST, key));
+      loss.delete(Layout.historyKey(key, 2, 0));
+      state.store().write(loss);
+    }
   }
 
   private void damageTheState() throws IOException {

@@ -240,6 +240,7 @@ public final class NodeSupervisor {
         RocksState.open(stateFolder, config.memory().storeSizes().withSpareFiles(spareFiles), jobs);
     PalisadeServer server = null;
     try {
+      state.checkRowsIfInDoubt();
       server = PalisadeServer.start(config, new NodeStorage(state, state), jobs, diagnostics);
       running = new ServedNode(server, state, config);
       show(running);
