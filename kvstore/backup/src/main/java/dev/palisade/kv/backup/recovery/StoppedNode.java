@@ -180,6 +180,7 @@ final class StoppedNode implements Closeable {
       try {
         state.copy(source);
         Bounds bounds = state.convertIfOld() ? Bounds.FORMAT_2 : Bounds.STANDARD;
+        state.checkRows();
         return replay(state, bounds, source, wal);
       } catch (IOException | StoreException | IllegalStateException e) {
         problems.add(source + ": " + e.getMessage());
