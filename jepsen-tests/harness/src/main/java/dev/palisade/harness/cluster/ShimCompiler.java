@@ -131,12 +131,13 @@ final class ShimCompiler {
     return preload.name().toLowerCase(Locale.ROOT) + "_shim";
   }
 
-  /** The source, joined if it consists of two files. */
+  /** The source, joined if it consists of several files. */
   private static byte[] source(Preload preload) {
     ByteArrayOutputStream source = new ByteArrayOutputStream();
     source.writeBytes(part(word(preload)));
     if (preload == Preload.DISK) {
       source.writeBytes(part("disk_names"));
+      source.writeBytes(part("disk_plans"));
     }
     return source.toByteArray();
   }

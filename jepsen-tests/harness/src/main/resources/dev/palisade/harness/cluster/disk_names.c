@@ -30,7 +30,7 @@ static int full_path(int at, const char *path, char *full) {
 }
 
 static int names_concern(int at, const char *path, char *full) {
-  return control && path && full_path(at, path, full) && concerns(full);
+  return control && mode() != PLANNED && path && full_path(at, path, full) && concerns(full);
 }
 
 static int is_there(const char *path) {
@@ -79,6 +79,7 @@ static void drop_kept(const char *directory) {
 }
 
 static long named_open(int at, const char *path, int flags, mode_t how) {
+  if (flags & O_CREAT) FAIL_WITH(planned_for_name("create", at, path));
   char full[PATH_MAX];
   if (!(flags & O_CREAT) || !names_concern(at, path, full))
     return syscall(SYS_openat, at, path, flags, how);
@@ -93,6 +94,7 @@ static long named_open(int at, const char *path, int flags, mode_t how) {
 }
 
 static int named_link(int from_at, const char *from, int at, const char *path, int flags) {
+  FAIL_WITH(planned_for_name("link", at, path));
   char full[PATH_MAX];
   int noted = names_concern(at, path, full);
   pthread_mutex_lock(&names_lock);
@@ -105,6 +107,7 @@ static int named_link(int from_at, const char *from, int at, const char *path, i
 }
 
 static int named_mkdir(int at, const char *path, mode_t how) {
+  FAIL_WITH(planned_for_name("mkdir", at, path));
   char full[PATH_MAX];
   int noted = names_concern(at, path, full);
   pthread_mutex_lock(&names_lock);
@@ -134,6 +137,7 @@ static int named_unlink(int at, const char *path, int flags) {
 }
 
 static int named_rename(int from_at, const char *from, int at, const char *path, unsigned flags) {
+  FAIL_WITH(planned_for_name("rename", at, path));
   char full_from[PATH_MAX], full[PATH_MAX], kept[PATH_MAX];
   int noted = names_concern(from_at, from, full_from);
   noted = names_concern(at, path, full) && noted;

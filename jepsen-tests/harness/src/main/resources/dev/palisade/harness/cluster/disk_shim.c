@@ -1,7 +1,7 @@
 // Makes file operations of one process fail on command. It is preloaded into a node and reads the
 // first words of a control file that the test also maps:
 //   word 0: what to do, one of enum mode    word 1: how many calls failed, hung or were recorded
-// In every mode it records each directory entry that is created, renamed or removed, and each sync
+// In every mode but PLANNED it records each directory entry that is created, renamed or removed, and each sync
 // of a directory: a disk may lose the changes that no sync of their directory has followed.
 // Only files below the directories in PALISADE_DISK_BELOW (separated by colons) are affected.
 #define _GNU_SOURCE
@@ -23,7 +23,8 @@
 #include <unistd.h>
 
 enum mode {
-  FINE = 0, FULL = 1, STALLED = 2, SYNC_FAILS = 3, UNSYNCED = 4, SLOW = 5, SLOWER = 6, SLOWEST = 7
+  FINE = 0, FULL = 1, STALLED = 2, SYNC_FAILS = 3, UNSYNCED = 4, SLOW = 5, SLOWER = 6, SLOWEST = 7,
+  PLANNED = 100  // See disk_plans.c.
 };
 
 static _Atomic uint32_t *control;
@@ -123,10 +124,15 @@ static void note(int fd, const char *path, size_t bytes, off_t offset) {
   free(old);
 }
 
+// These return 0 to proceed, or the error to fail with.
+static int planned_for_file(const char *call, int fd);
+static int planned_for_name(const char *call, int at, const char *path);
+
 // Called before a write. Returns 0 to proceed, or the error to fail with. An offset of -1 is the
 // file's current one.
 static int before_write(int fd, size_t bytes, off_t offset) {
   uint32_t now = mode();
+  if (now == PLANNED) return planned_for_file("write", fd);
   if (now == FINE || now == SYNC_FAILS || now >= SLOW) return 0;
   char path[PATH_MAX];
   if (!path_of(fd, path) || !concerns(path)) return 0;
@@ -148,6 +154,7 @@ static int before_write(int fd, size_t bytes, off_t offset) {
 
 static int before_sync(int fd) {
   uint32_t now = mode();
+  if (now == PLANNED) return planned_for_file("sync", fd);
   if (now == FINE || now == FULL || !concerned(fd)) return 0;
   if (now == SYNC_FAILS) {
     count();
@@ -167,6 +174,7 @@ static int before_sync(int fd) {
 
 static int before_grow(int fd) {
   uint32_t now = mode();
+  if (now == PLANNED) return planned_for_file("allocate", fd);
   if ((now != FULL && now != STALLED) || !concerned(fd)) return 0;
   if (now == STALLED) {
     hold_while(STALLED);
@@ -194,7 +202,9 @@ static size_t total(const struct iovec *parts, int count_of) {
   } while (0)
 
 ssize_t write(int fd, const void *from, size_t bytes) {
-  FAIL_WITH(before_write(fd, bytes, -1));
+  int error = before_write(fd, bytes, -1);
+  if (error && mode() == PLANNED) syscall(SYS_write, fd, from, bytes / 2);  // A part had room.
+  FAIL_WITH(error);
   return syscall(SYS_write, fd, from, bytes);
 }
 
@@ -204,7 +214,9 @@ ssize_t writev(int fd, const struct iovec *parts, int parts_count) {
 }
 
 ssize_t pwrite(int fd, const void *from, size_t bytes, off_t offset) {
-  FAIL_WITH(before_write(fd, bytes, offset));
+  int error = before_write(fd, bytes, offset);
+  if (error && mode() == PLANNED) syscall(SYS_pwrite64, fd, from, bytes / 2, offset);
+  FAIL_WITH(error);
   return syscall(SYS_pwrite64, fd, from, bytes, offset);
 }
 
@@ -223,16 +235,19 @@ ssize_t pwritev64(int fd, const struct iovec *parts, int parts_count, off64_t of
 
 int fsync(int fd) {
   FAIL_WITH(before_sync(fd));
+  if (mode() == PLANNED) return 0;  // No power fails there, so a sync would only take time.
   return synced(fd, (int)syscall(SYS_fsync, fd));
 }
 
 int fdatasync(int fd) {
   FAIL_WITH(before_sync(fd));
+  if (mode() == PLANNED) return 0;
   return synced(fd, (int)syscall(SYS_fdatasync, fd));
 }
 
 int sync_file_range(int fd, off64_t offset, off64_t bytes, unsigned int flags) {
   FAIL_WITH(before_sync(fd));
+  if (mode() == PLANNED) return 0;
   return (int)syscall(SYS_sync_file_range, fd, offset, bytes, flags);
 }
 
