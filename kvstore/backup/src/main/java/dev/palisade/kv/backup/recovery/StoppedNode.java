@@ -5,9 +5,11 @@ import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StateInspection;
+import dev.palisade.kv.rocks.StoredFormat;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.store.StateFormat;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
@@ -131,7 +133,8 @@ final class StoppedNode implements Closeable {
 
   /**
    * Builds the state after the last entry of the log, committed or not, in today's format. It
-   * begins with the first usable state: the live one, or the newest intact snapshot.
+   * begins with the first usable state: the live one, the newest intact snapshot, or an empty one
+   * if the log has all entries.
    *
    * @throws IOException if there is none; the message says why
    */
@@ -186,6 +189,10 @@ final class StoppedNode implements Closeable {
         problems.add(source + ": " + e.getMessage());
         state.drop();
       }
+    }
+    int format = StoredFormat.ofState(data.resolve("state")).orElse(StateFormat.NEWEST);
+    if (wal.base().index() == 0 && !wal.entryIds().isEmpty() && StateFormat.isReadable(format)) {
+      return replay(state, Bounds.STANDARD, data.resolve("log"), wal);
     }
     throw new IOException(
         "there is no usable state in "

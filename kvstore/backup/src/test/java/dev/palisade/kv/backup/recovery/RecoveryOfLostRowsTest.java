@@ -34,9 +34,20 @@ class RecoveryOfLostRowsTest {
   private static final NodeId SELF = new NodeId(1);
   private static final Membership ALONE = Membership.ofVoters(List.of(SELF));
 
+  @TempDir Path old;
+  @TempDir Path fresh;
+
   @Test
-  void theSnapshotAndTheLogBringThemBack(@TempDir Path old, @TempDir Path fresh)
-      throws IOException {
+  void theSnapshotAndTheLogBringThemBack() throws IOException {
+    assertRecovered(true, "state/snapshots/1-1");
+  }
+
+  @Test
+  void soDoesAWholeLogAlone() throws IOException {
+    assertRecovered(false, "log");
+  }
+
+  private void assertRecovered(boolean hasSnapshot, String source) throws IOException {
     byte[] lost = Layout.key(Layout.LATEST, new byte[] {2});
     WalOptions options = new WalOptions(new LogIdentity(7, SELF), 64 << 10, 0, 1);
     try (RocksState state = RocksState.open(old.resolve("state"));
@@ -44,14 +55,17 @@ class RecoveryOfLostRowsTest {
         Wal wal = Wal.open(disk, options)) {
       KvStateMachine machine = new KvStateMachine(state.store());
       put(1, wal, machine);
-      state.take(ALONE);
+      if (hasSnapshot) {
+        state.take(ALONE);
+      }
       put(2, wal, machine);
       Batch loss = new Batch();
       loss.delete(lost);
       state.store().write(loss);
     }
 
-    DisasterRecovery.recover(old, fresh, new NewNode(8, SELF, ALONE, Continuation.NEW_EPOCH));
+    NewNode node = new NewNode(8, SELF, ALONE, Continuation.NEW_EPOCH);
+    assertThat(DisasterRecovery.recover(old, fresh, node).source()).isEqualTo(source);
 
     try (RocksState state = RocksState.open(fresh.resolve("state"))) {
       assertThat(state.store().get(lost)).isNotNull();
