@@ -233,6 +233,9 @@ final class Memtable {
 
   /** The newest change of the same key below the limit, or {@link #NONE}. */
   int asOf(int entry, int limit) {
+    if (entry < limit) {
+      return entry; // Most are, and this touches no memory.
+    }
     int hash = (int) INTS.get(entries, entry + HASH);
     int older = entry;
     while (older != NONE
