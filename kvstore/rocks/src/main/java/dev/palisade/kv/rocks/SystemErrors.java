@@ -79,7 +79,7 @@ public final class SystemErrors {
         }
         byte[] bytes = text.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
         return Optional.of(
-                new String(bytes, Charset.forName(System.getProperty("native.encoding"))))
+                new String(bytes, Charset.forName(System.getProperty("native.encoding", "UTF-8"))))
             .filter(words -> !words.isBlank());
       } catch (Throwable e) {
         LoggerFactory.getLogger("palisade.state")
