@@ -133,6 +133,22 @@ final class SimDisk implements Disk {
     nameChanges.clear();
   }
 
+  /** Replaces all files by copies of those that programs see on the other disk now; all durable. */
+  void copyFrom(SimDisk other) {
+    wipe();
+    other.names.forEach(
+        (name, inode) -> {
+          Inode copy = new Inode(0);
+          copy.visible = inode.visible.clone();
+          copy.durable = inode.visible.clone();
+          copy.syncedEnd = inode.syncedEnd;
+          copy.confirmedEnd = inode.confirmedEnd;
+          names.put(name, copy);
+        });
+    durableNames.putAll(names);
+    rotten = other.rotten;
+  }
+
   /** The power failed: a random part of the unconfirmed writes survives, some of them torn. */
   void losePower(Rng rng) {
     operationsToPowerLoss = 0;

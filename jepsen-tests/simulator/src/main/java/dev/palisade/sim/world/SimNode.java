@@ -254,6 +254,13 @@ public final class SimNode {
     supervisor.wipe();
   }
 
+  /** The machine stops, and an older copy replaces its folder. */
+  public void putBack(FolderCopy copy) {
+    losePower();
+    world.trace().note(id + " gets an older copy of its folder");
+    copy.writeTo(hardware);
+  }
+
   /** Flips a bit in the log of the running process; a link or the next start will find it. */
   public boolean rotUnnoticed() {
     unnoticed = isRunning() && hardware.rot();

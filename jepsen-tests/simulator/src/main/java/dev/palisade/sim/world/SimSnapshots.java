@@ -57,6 +57,17 @@ final class SimSnapshots implements SnapshotStore {
     receiving = null;
   }
 
+  /** Replaces the complete snapshots by copies of the other's. */
+  void copyFrom(SimSnapshots other) {
+    wipe();
+    other.kept.forEach(
+        (index, each) -> {
+          List<byte[]> contents = each.contents.stream().map(byte[]::clone).toList();
+          kept.put(index, new Kept(each.snapshot, each.parts, contents));
+        });
+    remembered = other.remembered;
+  }
+
   /** Drops the snapshots together with a damaged state; remembers their membership. */
   void quarantine() {
     Snapshot newest = newest();
