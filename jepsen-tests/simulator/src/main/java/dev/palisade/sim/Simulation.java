@@ -183,6 +183,9 @@ public final class Simulation {
     if (scenario.profile() == Profile.VIEWS) {
       return new ViewRun(scenario, plan, listener).run();
     }
+    if (scenario.profile() == Profile.ROLLBACK) {
+      return new RollbackRun(scenario, plan, listener).run();
+    }
     if (scenario.profile() == Profile.STORM) {
       return StormReport.of(scenario, listener);
     }

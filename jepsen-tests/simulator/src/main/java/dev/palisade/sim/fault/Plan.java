@@ -51,7 +51,9 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     }
     List<Kind> kinds = kinds(rng, profile.families());
     long factor =
-        profile == Profile.ENDURANCE ? ENDURANCE_FACTOR : profile == Profile.LOST_DISKS ? 3 : 1;
+        profile == Profile.ENDURANCE
+            ? ENDURANCE_FACTOR
+            : profile == Profile.LOST_DISKS || profile == Profile.ROLLBACK ? 3 : 1;
     // A new leader does not hand over for a minute.
     long chaos =
         profile == Profile.GRAY

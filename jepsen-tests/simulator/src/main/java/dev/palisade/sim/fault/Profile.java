@@ -44,6 +44,8 @@ public enum Profile {
   ZONES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links and processes, while the cluster sends its log to an archive that fails too. */
   ARCHIVE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /** Links and processes, while all folders return from older copies, beside their archive. */
+  ROLLBACK(EnumSet.of(Family.NETWORK, Family.PROCESS)),
   /** More load than a cluster can handle, and other triggers of an overload. */
   STORM(EnumSet.noneOf(Family.class)),
   /** Restarts and short outages, while clients come and go, and pass small limits many times. */

@@ -76,6 +76,12 @@ public final class AppliedLog {
     judge = old.judge;
   }
 
+  /** The same for a cluster whose folders have gone back in time, with the same members. */
+  public void goBackTo(AppliedLog old, long sharedIndex) {
+    continueFrom(old, sharedIndex);
+    membership = old.membership;
+  }
+
   /** The last configuration that was applied; null if none was. */
   public @Nullable Membership membership() {
     return membership;

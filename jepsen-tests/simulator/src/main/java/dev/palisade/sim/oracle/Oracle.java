@@ -62,6 +62,7 @@ public enum Oracle {
   ACCUSATION("a node does not accuse others of what its own pause caused"),
   CALM("busy processors and distance alone cause no election and no verdict"),
   ARCHIVE("the archive has one history, and restores every moment that the cluster reports"),
+  ARCHIVED_TOKENS("no token is given twice while the archive shows a later past"),
   ROOM_FOR_ALL("a well-behaved client is never refused for what others left behind"),
   DRAINING("when the clients have gone, every count returns to where it began"),
   CLEAN_REFUSAL("a refused call has changed nothing"),

@@ -55,13 +55,29 @@ public final class SimArchive implements Archive {
   private long awayUntilNanos;
   private boolean isChecking;
 
+  /** Whether its only faults are the outages of {@link #beAway}. No oracle reads it then. */
+  private final boolean isIntact;
+
   public SimArchive(World world, long faultyUntilNanos) {
+    this(world, faultyUntilNanos, false);
+  }
+
+  /** An archive that keeps all objects, for a cluster whose history may change. */
+  public static SimArchive intact(World world) {
+    return new SimArchive(world, 0, true);
+  }
+
+  private SimArchive(World world, long faultyUntilNanos, boolean isIntact) {
+    this.isIntact = isIntact;
     this.world = world;
     this.faultyUntilNanos = faultyUntilNanos;
     rng = Rng.of(world.seed(), "archive");
     boolean misbehaves = rng.chance(0.5);
     policy = misbehaves && Rng.of(world.seed(), "retention").chance(0.5) ? LONG_KEPT : POLICY;
     oracle = new ArchiveOracle(world, this, policy.keepMillis());
+    if (isIntact) {
+      return;
+    }
     if (misbehaves) {
       misbehaveSometimes();
     } else {
@@ -131,9 +147,11 @@ public final class SimArchive implements Archive {
   }
 
   private void withoutFaults(Runnable check) {
-    isChecking = true;
-    check.run();
-    isChecking = false;
+    if (!isIntact) {
+      isChecking = true;
+      check.run();
+      isChecking = false;
+    }
   }
 
   private void misbehaveSometimes() {
@@ -204,6 +222,28 @@ public final class SimArchive implements Archive {
     return objects.values().stream().mapToLong(content -> content.length).sum();
   }
 
+  /** An intact archive does not answer for this long. */
+  public void beAway(long nanos) {
+    world.trace().note("the target is away for " + nanos / 1_000_000 + " ms");
+    awayUntilNanos = world.scheduler().nowNanos() + nanos;
+  }
+
+  /** The last entry in any object; 0 for none. */
+  public long endIndex() {
+    return objects.keySet().stream()
+        .filter(name -> name.startsWith(Names.LOG) || name.startsWith(Names.BASES))
+        .mapToLong(name -> Names.numbers(name)[0])
+        .max()
+        .orElse(0);
+  }
+
+  /** Copies what a node's folder says of the archive; the result puts it back. */
+  public Runnable copyNotes(NodeId node) {
+    SimNote copy = new SimNote();
+    notes.getOrDefault(node, copy).load().ifPresent(copy::save);
+    return () -> notes.put(node, copy);
+  }
+
   /** Whether a node has reported this entry as restorable after a full check, and rightly so. */
   public boolean reaches(long index) {
     return oracle.reachedIndex() >= index;
@@ -271,7 +311,11 @@ public final class SimArchive implements Archive {
     if (isFaulty() && now >= awayUntilNanos && rng.chance(0.01)) {
       awayUntilNanos = now + rng.between(0, 8 * SECOND);
     }
-    if (isFaulty() && now < awayUntilNanos) {
+    requireNotAway();
+  }
+
+  private void requireNotAway() throws IOException {
+    if ((isIntact || isFaulty()) && world.scheduler().nowNanos() < awayUntilNanos) {
       throw new IOException("the target is away");
     }
   }

@@ -101,6 +101,14 @@ public final class World {
     clusterId++;
   }
 
+  /** All nodes are down, and the oracles forget what happened after this entry. */
+  public void goBack(long sharedIndex) {
+    Oracles old = oracles;
+    oracles = newOracles();
+    oracles.applied().goBackTo(old.applied(), sharedIndex);
+    oracles.logs().appliedIn(0, sharedIndex);
+  }
+
   /** Most clients that start from now on stay on one node, and ask for no redirects. */
   public void pinClients() {
     pinsClients = true;
