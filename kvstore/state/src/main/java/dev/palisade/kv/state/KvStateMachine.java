@@ -367,6 +367,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return pendingJump != null ? Lineage.UNKNOWN : epochs.lineage();
   }
 
+  /** Whether the state was restored, and its next entry gives it a new identity. Any thread. */
+  public boolean awaitsEpoch() {
+    return pendingJump != null;
+  }
+
   /** Where the newest terms began, the oldest first; empty below feature level 6. Any thread. */
   public List<TermStart> termStarts() {
     return termStarts.all();

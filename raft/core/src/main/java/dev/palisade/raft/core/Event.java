@@ -30,6 +30,17 @@ public sealed interface Event {
   record PatienceChanged(boolean isPatient) implements Event {}
 
   /**
+   * Evidence from outside the cluster limits who may lead, until the next such event. It may
+   * precede {@link Started}.
+   *
+   * @param mayLead if false, this replica does not campaign, and steps down
+   * @param committedIndex it votes for no candidate whose log ends before this index
+   */
+  record Restrained(boolean mayLead, long committedIndex) implements Event {
+    public static final Restrained NOT = new Restrained(true, 0);
+  }
+
+  /**
    * From now on, the replica waits this much longer than configured for its leader, its quorum and
    * its disk, up to the ceiling. Any value is safe: no rule about votes or logs depends on time.
    */

@@ -203,6 +203,7 @@ public final class RaftCore {
       case Event.Received(var from, var message) -> received(from, message);
       case Event.Proposed(var storedBytes, var awaitedAt) -> proposed(storedBytes, awaitedAt);
       case Event.PatienceChanged(var isPatient) -> inSameRole(() -> state.isPatient(isPatient));
+      case Event.Restrained restraint -> restrained(restraint);
       case Event.TimeoutsAdvised(var extraNanos) -> inSameRole(() -> state.waitLonger(extraNanos));
       case Event.ReadRequested(var readId) -> readRequested(readId);
       case Event.FollowerReadRequested(var readId, var asOfHlc) -> {
@@ -260,6 +261,15 @@ public final class RaftCore {
   private Role inSameRole(Runnable change) {
     change.run();
     return role;
+  }
+
+  private Role restrained(Event.Restrained restraint) {
+    state.restraint(restraint);
+    if (restraint.mayLead() || role instanceof Follower) {
+      return role;
+    }
+    role.end();
+    return new Follower(state, null);
   }
 
   private Role started() {

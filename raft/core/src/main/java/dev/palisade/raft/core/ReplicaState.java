@@ -41,6 +41,7 @@ final class ReplicaState {
 
   private boolean blocksCandidate;
   private boolean isPatient;
+  private Event.Restrained restraint = Event.Restrained.NOT;
 
   /** The terms that this replica has entered since it last knew a leader. */
   private long termsWithoutLeader;
@@ -139,6 +140,7 @@ final class ReplicaState {
    */
   boolean mayCampaign() {
     return !isRemoved()
+        && restraint.mayLead()
         && !isDiskStalled()
         && !awaitsSyncs()
         && !snapshots.isInstalling()
@@ -188,6 +190,14 @@ final class ReplicaState {
 
   void isPatient(boolean now) {
     isPatient = now;
+  }
+
+  Event.Restrained restraint() {
+    return restraint;
+  }
+
+  void restraint(Event.Restrained now) {
+    restraint = now;
   }
 
   LogIndex log() {

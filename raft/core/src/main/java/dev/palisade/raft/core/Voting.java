@@ -40,6 +40,7 @@ final class Voting {
     boolean granted =
         !hearsLeader
             && request.term() > state.term()
+            && !lacksCommitted(request.lastEntry())
             && request.lastEntry().isAtLeastAsUpToDateAs(state.lastForVotes());
     if (!hearsLeader && !request.lastEntry().isAtLeastAsUpToDateAs(state.log().last())) {
       state.blocksCandidate(true);
@@ -51,6 +52,10 @@ final class Voting {
     state.send(candidate, new Message.PreVoteReply(term, granted));
   }
 
+  private boolean lacksCommitted(EntryId last) {
+    return last.index() < state.restraint().committedIndex();
+  }
+
   private boolean hasShortSyncs() {
     long nanos = state.durability().usualSyncNanos();
     return nanos > 0 && nanos <= state.config().timeouts().heartbeatNanos();
@@ -60,6 +65,7 @@ final class Voting {
   boolean answer(NodeId candidate, Message.Vote request) {
     NodeId vote = state.vote();
     boolean free = vote == null ? state.leaderOfTerm() == null : vote.equals(candidate);
+    free &= !lacksCommitted(request.lastEntry());
     if (!free || !request.lastEntry().isAtLeastAsUpToDateAs(state.lastForVotes())) {
       state.send(candidate, new Message.VoteReply(state.term(), false));
       return false;

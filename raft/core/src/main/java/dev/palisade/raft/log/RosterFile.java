@@ -81,6 +81,11 @@ public final class RosterFile {
     open(disk);
   }
 
+  /** Whether a node has opened this folder, or a bootstrap has made it. A restore makes none. */
+  public static boolean exists(Disk disk) throws IOException {
+    return disk.list().contains(NAME);
+  }
+
   /** Whether a folder has no segment, and is not as {@link #prepare} left it. Writes nothing. */
   public static boolean isLogLost(Disk disk) throws IOException {
     return disk.list().stream().noneMatch(name -> Segment.numberOf(name) > 0)

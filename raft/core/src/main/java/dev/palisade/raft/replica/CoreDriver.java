@@ -73,6 +73,8 @@ final class CoreDriver<R> {
   private final CoreConfig.Timeouts timeouts;
   private volatile long extraNanos;
   private long extraTold;
+  private volatile Event.Restrained restraint = Event.Restrained.NOT;
+  private Event.Restrained restraintTold = Event.Restrained.NOT;
   private boolean isInstalling;
   private long appliedTold;
 
@@ -158,11 +160,25 @@ final class CoreDriver<R> {
     return timeouts.electionNanos() + allowed;
   }
 
+  /** Any thread. Like {@link #waitLonger}, it wakes nobody. */
+  void restrain(Event.Restrained now) {
+    restraint = now;
+  }
+
+  private void tellRestraint() {
+    Event.Restrained now = restraint;
+    if (!now.equals(restraintTold)) {
+      restraintTold = now;
+      step(now);
+    }
+  }
+
   /** The first turn. */
   void start() {
     if (lostUpTo != null) {
       listener.lossDetected(lostUpTo, wal.damage());
     }
+    tellRestraint();
     step(new Event.Started());
     status = core.status();
   }
@@ -180,6 +196,7 @@ final class CoreDriver<R> {
    */
   boolean runOnce() {
     tellPatience();
+    tellRestraint();
     if (extraTold != extraNanos) {
       extraTold = extraNanos;
       step(new Event.TimeoutsAdvised(extraTold));

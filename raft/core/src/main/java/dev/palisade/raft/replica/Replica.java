@@ -148,6 +148,11 @@ public final class Replica<R> {
     return from > last ? Optional.empty() : wal.read(from, last + 1, maxBytes);
   }
 
+  /** The same for the entries of its log, committed or not. */
+  public Optional<EntryBatch> readLogged(long from, int maxBytes) throws IOException {
+    return wal.read(from, Long.MAX_VALUE, maxBytes);
+  }
+
   /** The index of the last entry that {@link #readApplied} can return. */
   public long readableIndex() {
     // While a snapshot is installed, the state is ahead of a log that may have wrong entries.
@@ -283,6 +288,11 @@ public final class Replica<R> {
    */
   public long waitLonger(long extraNanos) {
     return driver.waitLonger(extraNanos);
+  }
+
+  /** Limits who may lead, from its next turn on. */
+  public void restrain(Event.Restrained restraint) {
+    driver.restrain(restraint);
   }
 
   /** A peer reports the highest feature level that it supports. */

@@ -9,6 +9,7 @@ import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect.RoleName;
+import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Beat;
@@ -248,9 +249,16 @@ public final class RaftNode<R> implements AutoCloseable {
    * @throws IOException if the disk or the port cannot be used
    */
   public static <R> RaftNode<R> start(NodeConfig config, Parts<R> parts) throws IOException {
+    return start(config, parts, Event.Restrained.NOT);
+  }
+
+  /** The same for a node that is {@linkplain Replica#restrain restrained} from its first turn on. */
+  public static <R> RaftNode<R> start(NodeConfig config, Parts<R> parts, Event.Restrained restraint)
+      throws IOException {
     Storage storage = Storage.open(config, parts.jobs());
     try {
       RaftNode<R> node = new RaftNode<>(config, storage, parts);
+      node.replica.restrain(restraint);
       node.run();
       return node;
     } catch (IOException | RuntimeException e) {
