@@ -2,12 +2,14 @@ package dev.palisade.raft.replica.bootstrap;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps empty founders from hiding a backup. They found an empty cluster only if its target answers
- * and holds no archive. They restore only the archive that the operator names, and only if it is
- * the newest, so a name that stays in the settings decides nothing after the next loss. Not
+ * and holds no archive. They restore only the archive that the operator chooses. Each choice names
+ * the newest archive, as {@code NEWEST} or {@code OLDER@NEWEST}. The restored cluster begins a
+ * newer one, so a choice that stays in the settings decides nothing after the next loss. Not
  * thread-safe.
  */
 public final class ArchiveCheck {
@@ -18,7 +20,18 @@ public final class ArchiveCheck {
   public interface Target {
     /** Their names, the newest last. */
     List<String> archives() throws IOException;
+
+    default Description describe(String archive) {
+      return new Description("of this cluster", true);
+    }
   }
+
+  /**
+   * What helps the operator to recognize an archive.
+   *
+   * @param isOffered false unless it is known to come from a cluster with these members
+   */
+  public record Description(String text, boolean isOffered) {}
 
   private final Target target;
   private final String chosen;
@@ -47,7 +60,7 @@ public final class ArchiveCheck {
       instead =
           obstacle != null
               ? new Decision.Wait()
-              : chosen.isEmpty() ? null : new Decision.Restore(chosen);
+              : chosen.isEmpty() ? null : new Decision.Restore(chosen.split("@", -1)[0]);
     }
     return instead;
   }
@@ -71,9 +84,28 @@ public final class ArchiveCheck {
           : "restore-from is '%s', but backup-to holds no archive. Correct backup-to, or start all nodes without restore-from for an empty cluster"
               .formatted(chosen);
     }
-    return archives.getLast().equals(chosen)
-        ? null
-        : "all founders are empty, but backup-to holds an archive. To restore the newest one, start all nodes with restore-from=%s. For an empty cluster, give them another backup-to, and no restore-from"
-            .formatted(archives.getLast());
+    if (archives.stream().anyMatch(each -> choiceOf(each, archives).equals(chosen))) {
+      return null;
+    }
+    return "all founders are empty, but backup-to holds %s%s. From the newest on: %s. To restore one, check that its times are those of your cluster, and start all nodes with its setting. For an empty cluster, give them another backup-to, and no restore-from"
+        .formatted(
+            archives.size() == 1 ? "an archive" : archives.size() + " archives",
+            chosen.isEmpty() ? "" : ", and the choice '" + chosen + "' is outdated or unknown",
+            archives.reversed().stream()
+                .map(each -> offer(each, archives))
+                .collect(Collectors.joining("; ")));
+  }
+
+  private String offer(String archive, List<String> all) {
+    Description description = target.describe(archive);
+    return "%s (%s)%s"
+        .formatted(
+            archive,
+            description.text(),
+            description.isOffered() ? " with restore-from=" + choiceOf(archive, all) : "");
+  }
+
+  private static String choiceOf(String archive, List<String> all) {
+    return archive.equals(all.getLast()) ? archive : archive + "@" + all.getLast();
   }
 }
