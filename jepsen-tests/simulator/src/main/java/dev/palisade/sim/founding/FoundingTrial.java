@@ -84,7 +84,7 @@ public final class FoundingTrial {
         };
     switch (rng.below(4)) {
       case 0 -> startEmpty(hosts, archives, "");
-      case 1 -> startEmpty(hosts, archives, "older");
+      case 1 -> startEmpty(hosts, archives, rng.pick(List.of("older", "data@older")));
       case 2 -> startEmpty(hosts, silent, "");
       default -> startEmpty(hosts.subList(1, hosts.size()), List::of, "");
     }
@@ -93,7 +93,11 @@ public final class FoundingTrial {
       throw new Violation(Oracle.FOUNDING, "founders did not wait for a peer, or for the operator");
     }
     beginFaults();
-    startEmpty(hosts, charter.hasData() ? archives : List::of, charter.fingerprint());
+    if (charter.hasData() && rng.chance(0.5)) {
+      startEmpty(hosts, () -> List.of("data", "newer"), "data@newer");
+    } else {
+      startEmpty(hosts, charter.hasData() ? archives : List::of, charter.fingerprint());
+    }
     await("all founders run", () -> hosts.stream().allMatch(Host::hasNode));
     hosts.forEach(Host::wipe);
   }

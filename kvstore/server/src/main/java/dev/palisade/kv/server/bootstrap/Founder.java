@@ -160,7 +160,8 @@ public final class Founder implements AutoCloseable {
     ArchiveCheck check =
         backup == null
             ? ArchiveCheck.none()
-            : new ArchiveCheck(new FormerArchives(backup)::names, backup.restoreFrom());
+            : new ArchiveCheck(
+                new FormerArchives(backup).seenBy(initial.members()), backup.restoreFrom());
     patienceNanos = SUCCESSION_NANOS;
     Decision decision = await(empty().replacesLostMembers(self, check));
     if (backup == null || !(decision instanceof Decision.Restore(var archive))) {

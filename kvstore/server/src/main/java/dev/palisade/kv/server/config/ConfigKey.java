@@ -202,7 +202,7 @@ public enum ConfigKey {
   RESTORE_FROM(
       Group.BACKUP,
       TEXT.orEmpty(),
-      "with replace-lost-members, the newest archive in backup-to, as the log names it: the nodes restore it if all of them are empty; empty for none"),
+      "with replace-lost-members, an archive in backup-to, as the log offers it: the nodes restore it if all of them are empty, and no newer archive has begun since; empty for none"),
   BACKUP_KEEP_SECONDS(
       Group.BACKUP,
       number(10, 31_536_000).byDefault(259_200),
