@@ -6,6 +6,7 @@ import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.oracle.ArchivedTokens;
+import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.FolderCopy;
 import dev.palisade.sim.world.OwnProposal;
 import dev.palisade.sim.world.Reactions;
@@ -44,10 +45,10 @@ final class RollbackRun {
   private final Plan plan;
   private final Rng rng;
   private final World world;
-  private final SimArchive archive;
   private final FaultInjector faults;
   private final ArchivedTokens tokens = new ArchivedTokens();
   private final List<Copy> copies = new ArrayList<>();
+  private SimArchive archive;
   private long loggedIndex;
 
   RollbackRun(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
@@ -74,6 +75,12 @@ final class RollbackRun {
   private void live(Phases phases) {
     world.nodes().forEach(SimNode::join);
     phases.await("the newest feature level on all nodes", this::haveAllTheNewestLevel);
+    if (Rng.of(scenario.seed(), "restored first").chance(0.25)) {
+      archive = SimArchive.intact(world);
+      world.archive(archive);
+      Backup.of(world.nodes().getFirst()).restore(world);
+      phases.await("the same after a restore", this::haveAllTheNewestLevel);
+    }
     grantTokens();
     faults.begin();
     boolean isOneMoment = rng.chance(0.6);
@@ -100,7 +107,11 @@ final class RollbackRun {
   private boolean haveAllTheNewestLevel() {
     return world.nodes().stream()
         .map(SimNode::machine)
-        .allMatch(state -> state != null && state.featureLevel() == FeatureLevel.newest());
+        .allMatch(
+            state ->
+                state != null
+                    && !state.awaitsEpoch()
+                    && state.featureLevel() == FeatureLevel.newest());
   }
 
   private void grantTokens() {
@@ -143,6 +154,8 @@ final class RollbackRun {
     if (rng.chance(0.4)) {
       tokens.excuse(true);
       archive.beAway(rng.between(0, LONG_OUTAGE - 3 * SECOND));
+    } else if (world.nodes().size() > 1 && rng.chance(0.4)) {
+      archive.hideFrom(rng.pick(world.nodes()).id());
     }
     world.nodes().forEach(SimNode::join);
     return isWhole;
@@ -175,8 +188,11 @@ final class RollbackRun {
   private boolean putBack(long sharedIndex) {
     world.nodes().forEach(SimNode::takeAway);
     long archived = archive.endIndex();
-    world.trace().note("all stop; %d folders go back, and the archive ends at %d"
-        .formatted(copies.size(), archived));
+    world
+        .trace()
+        .note(
+            "all stop; %d folders go back, and the archive ends at %d"
+                .formatted(copies.size(), archived));
     copies.forEach(copy -> copy.putBack().run());
     pass(DOWNTIME);
     archive.beAway(0);

@@ -2,11 +2,17 @@ package dev.palisade.sim.world;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Names;
+import dev.palisade.kv.backup.rollback.ReplicaPast;
+import dev.palisade.kv.backup.rollback.RollbackCheck;
 import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.backup.ship.Policy;
 import dev.palisade.kv.backup.ship.ReplicaSource;
 import dev.palisade.kv.backup.ship.Source;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.sim.oracle.Oracle;
+import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,6 +21,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The archive of a simulated cluster. While faults last, it is away at times, and requests fail, of
@@ -53,6 +60,8 @@ public final class SimArchive implements Archive {
   private final TreeMap<NodeId, SimNote> notes = new TreeMap<>();
   private long quotaBytes = Long.MAX_VALUE;
   private long awayUntilNanos;
+  private long identity;
+  private @Nullable NodeId blind;
   private boolean isChecking;
 
   /** Whether its only faults are the outages of {@link #beAway}. No oracle reads it then. */
@@ -87,6 +96,72 @@ public final class SimArchive implements Archive {
     }
   }
 
+  /** Checks the folder of a process against the archive; call it before the first turn. */
+  void guard(SimNode node, SimProcess process) {
+    Replica<?> replica = process.replica();
+    replica.restrain(RollbackCheck.AT_START);
+    RollbackCheck check =
+        new RollbackCheck(
+            new ReplicaPast(
+                replica, process::machine, ReplicaPast.Found.in(process.machine(), true)),
+            asked -> new Seen(node.id(), asked),
+            node.hardware().clock(),
+            notesOf(node.id()).ofCheck(),
+            replica::restrain);
+    check(node, process, check, 0);
+  }
+
+  private void check(SimNode node, SimProcess process, RollbackCheck check, long afterNanos) {
+    node.run(
+        process,
+        afterNanos,
+        () -> {
+          check.tick();
+          check.look();
+          check(node, process, check, SECOND / 10);
+        });
+  }
+
+  private SimNote notesOf(NodeId node) {
+    return notes.computeIfAbsent(node, _ -> new SimNote());
+  }
+
+  /** What a reader finds under an identity. It suffers outages, but begins none. */
+  private final class Seen implements Archive {
+    private final NodeId reader;
+    private final long asked;
+
+    Seen(NodeId reader, long asked) {
+      this.reader = reader;
+      this.asked = asked;
+    }
+
+    @Override
+    public List<Archive.Item> list(String folder, String after, int most) throws IOException {
+      requireNotAway();
+      if (reader.equals(blind)) {
+        throw new IOException("access denied");
+      }
+      return asked == identity ? listed(folder, after, most) : List.of();
+    }
+
+    @Override
+    public byte[] get(String name) throws IOException {
+      requireNotAway();
+      return contentOf(name);
+    }
+
+    @Override
+    public void put(String name, byte[] content) {
+      throw new Violation(Oracle.ARCHIVE, "the check of a folder writes " + name);
+    }
+
+    @Override
+    public void delete(String name) {
+      throw new Violation(Oracle.ARCHIVE, "the check of a folder deletes " + name);
+    }
+  }
+
   /** Runs the backup of a process from now on. */
   void serve(SimNode node, SimProcess process) {
     SimSnapshots snapshots = node.hardware().snapshots();
@@ -107,13 +182,7 @@ public final class SimArchive implements Archive {
                                 ByteBuffer.allocate(0),
                                 parts,
                                 snapshots.pin(snapshot))));
-    Keeper keeper =
-        new Keeper(
-            source,
-            this,
-            node.hardware().clock(),
-            policy,
-            notes.computeIfAbsent(node.id(), _ -> new SimNote()));
+    Keeper keeper = new Keeper(source, this, node.hardware().clock(), policy, notesOf(node.id()));
     process
         .replica()
         .snapshotter()
@@ -132,6 +201,9 @@ public final class SimArchive implements Archive {
   }
 
   private boolean keep(SimNode node, Source source, Keeper keeper) {
+    if (identity == 0 && node.machine() instanceof KvStateMachine state) {
+      identity = state.lineage().identity();
+    }
     Keeper.Look before = keeper.look();
     boolean hasMore = keeper.runOnce();
     Keeper.Look look = keeper.look();
@@ -228,6 +300,12 @@ public final class SimArchive implements Archive {
     awayUntilNanos = world.scheduler().nowNanos() + nanos;
   }
 
+  /** The check of this node's folder never gets an answer from now on. */
+  public void hideFrom(NodeId node) {
+    world.trace().note("the target refuses the check of " + node);
+    blind = node;
+  }
+
   /** The last entry in any object; 0 for none. */
   public long endIndex() {
     return objects.keySet().stream()
@@ -239,8 +317,7 @@ public final class SimArchive implements Archive {
 
   /** Copies what a node's folder says of the archive; the result puts it back. */
   public Runnable copyNotes(NodeId node) {
-    SimNote copy = new SimNote();
-    notes.getOrDefault(node, copy).load().ifPresent(copy::save);
+    SimNote copy = notesOf(node).copy();
     return () -> notes.put(node, copy);
   }
 
@@ -285,6 +362,10 @@ public final class SimArchive implements Archive {
   @Override
   public byte[] get(String name) throws IOException {
     requirePresent();
+    return contentOf(name);
+  }
+
+  private byte[] contentOf(String name) throws IOException {
     byte[] content = objects.get(name);
     if (content == null || spoiled.contains(name)) {
       throw new Archive.DamagedException(name, "is missing or damaged");
@@ -295,6 +376,10 @@ public final class SimArchive implements Archive {
   @Override
   public List<Archive.Item> list(String folder, String after, int most) throws IOException {
     requirePresent();
+    return listed(folder, after, most);
+  }
+
+  private List<Archive.Item> listed(String folder, String after, int most) {
     return objects.tailMap(after, false).entrySet().stream()
         .takeWhile(each -> each.getKey().startsWith(folder))
         .limit(most)

@@ -56,8 +56,12 @@ public final class ClusterArchive implements Archive {
    */
   public static ClusterArchive of(
       ArchiveTarget target, long clusterId, long identity, @Nullable BackupKey key) {
-    return new ClusterArchive(
-        target, "cluster-" + clusterId + "-" + Long.toHexString(identity) + "/", clusterId, key);
+    return new ClusterArchive(target, homeOf(clusterId, identity) + "/", clusterId, key);
+  }
+
+  /** The name of that archive's folder. */
+  public static String homeOf(long clusterId, long identity) {
+    return "cluster-" + clusterId + "-" + Long.toHexString(identity);
   }
 
   /**

@@ -3,6 +3,8 @@ package dev.palisade.kv.server.backup;
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
 import dev.palisade.kv.backup.file.BackupKey;
+import dev.palisade.kv.backup.rollback.ReplicaPast;
+import dev.palisade.kv.backup.rollback.RollbackCheck;
 import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.backup.ship.LagWatch;
 import dev.palisade.kv.backup.ship.Policy;
@@ -10,6 +12,7 @@ import dev.palisade.kv.backup.ship.ReplicaSource;
 import dev.palisade.kv.backup.ship.Restorable;
 import dev.palisade.kv.backup.ship.Source;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
+import dev.palisade.kv.backup.targets.CheckFile;
 import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.backup.targets.NoteFile;
 import dev.palisade.kv.edge.admission.Space;
@@ -28,7 +31,9 @@ import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Turn;
 import dev.palisade.raft.jobs.Worker;
+import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.runtime.ReadOnlyDisk;
 import dev.palisade.raft.runtime.SystemTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -56,6 +61,8 @@ public final class ContinuousBackup {
   private static final Job KEEPER = actor("backup-keeper", 0);
   private static final Job LAG = actor("backup-lag", 0);
 
+  private static final Job LOOK = actor("backup-look", 0);
+
   /** A rehearsal closes its database at its next pause, unless it waits for the target. */
   private static final Job REHEARSAL = actor("backup-rehearsal", 200);
 
@@ -66,7 +73,7 @@ public final class ContinuousBackup {
   private record Actors(Keeper keeper, LagWatch lag, Optional<Rehearsals> rehearsals) {}
 
   private record Workers(
-      Worker shipper, Worker keeper, Worker lag, Worker rehearsal, Worker warmUp) {}
+      Worker shipper, Worker keeper, Worker lag, Worker look, Worker rehearsal, Worker warmUp) {}
 
   private final ServerConfig config;
   private final BackupSettings settings;
@@ -74,14 +81,23 @@ public final class ContinuousBackup {
   private final ArchiveTarget target;
   private final long startedMillis = System.currentTimeMillis();
   private final Workers workers;
+  private final ReplicaPast.Found found;
   private volatile @Nullable Actors actors;
+  private volatile @Nullable RollbackNotices notices;
   private final Map<Turn, String> crashes = new ConcurrentHashMap<>();
   private BackupState logged = BackupState.getDefaultInstance();
   private volatile boolean isClosing;
 
-  /** Checks the key and that there are credentials, but does not use the target yet. */
-  public ContinuousBackup(Jobs jobs, ServerConfig config, BackupSettings settings)
+  /**
+   * Checks the key and that there are credentials, but does not use the target yet. The replica
+   * starts afterwards, with {@link RollbackCheck#AT_START}.
+   */
+  public ContinuousBackup(
+      Jobs jobs, ServerConfig config, BackupSettings settings, KvStateMachine state)
       throws IOException {
+    Path log = config.data().resolve("log");
+    boolean hasRun = !Files.isDirectory(log) || RosterFile.exists(new ReadOnlyDisk(log));
+    found = ReplicaPast.Found.in(state, hasRun);
     this.config = config;
     this.settings = settings;
     key = settings.keyFile() == null ? null : readKey(settings.keyFile());
@@ -93,6 +109,7 @@ public final class ContinuousBackup {
             shipper,
             jobs.start(KEEPER),
             jobs.start(LAG),
+            jobs.start(LOOK),
             jobs.start(REHEARSAL),
             jobs.start(WARM_UP));
     jobs.atStop(() -> isClosing = true);
@@ -129,6 +146,37 @@ public final class ContinuousBackup {
     Rehearsals.Live live =
         new Rehearsals.Live(config.data(), replica, state, space, () -> isClosing);
     repeat(workers.shipper, () -> ship(source, live));
+    guard(replica, state);
+  }
+
+  private void guard(Replica<?> replica, Supplier<KvStateMachine> state) {
+    Path note = config.data().resolve("archive-check");
+    RollbackCheck check =
+        new RollbackCheck(
+            new ReplicaPast(replica, state, found),
+            identity -> ClusterArchive.of(target, config.clusterId(), identity, key),
+            new SystemTime(),
+            new CheckFile(
+                note, "%x-%x".formatted(config.clusterId(), settings.target().hashCode())),
+            replica::restrain);
+    RollbackNotices told = new RollbackNotices(check, config, settings.target(), note);
+    notices = told;
+    repeat(
+        workers.look,
+        () -> {
+          check.look();
+          return false;
+        });
+    repeat(
+        workers.lag,
+        () -> {
+          check.tick();
+          told.log();
+          if (actors instanceof Actors running) {
+            running.lag.runOnce();
+          }
+          return false;
+        });
   }
 
   private static Optional<Source.Held> hold(StateStorage storage, Snapshot snapshot) {
@@ -165,12 +213,6 @@ public final class ContinuousBackup {
     actors = own;
     own.rehearsals.ifPresent(each -> repeat(workers.rehearsal, each::runOnce));
     repeat(workers.keeper, own.keeper::runOnce);
-    repeat(
-        workers.lag,
-        () -> {
-          own.lag.runOnce();
-          return false;
-        });
     return true;
   }
 
@@ -230,7 +272,7 @@ public final class ContinuousBackup {
   }
 
   private synchronized void logChanges() {
-    BackupState now = state();
+    BackupState now = stateOfArchive();
     if (isClosing) {
       return;
     }
@@ -256,6 +298,12 @@ public final class ContinuousBackup {
   }
 
   public BackupState state() {
+    return notices instanceof RollbackNotices told
+        ? stateOfArchive().toBuilder().addAllWarnings(told.warnings()).build()
+        : stateOfArchive();
+  }
+
+  private BackupState stateOfArchive() {
     Actors now = actors;
     BackupState.Builder state = BackupState.newBuilder();
     if (now == null) {
