@@ -32,6 +32,7 @@ final class SimOptions {
               + " etcd (they use etcd's API beside the native one), etcd-operations (the same with"
               + " roles, restores and an upgrade),"
               + " founding (nodes get their ids from each other),"
+              + " rollback (they take tokens while all folders go back in time),"
               + " lasting (they must be served while bad conditions last),"
               + " forwarding (they stay on one node, whichever leads) or"
               + " endurance (they keep thousands of leases for about an hour) (default:"

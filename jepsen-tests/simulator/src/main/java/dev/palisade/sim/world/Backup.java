@@ -38,6 +38,11 @@ public final class Backup {
     featureLevel = membership.featureLevel();
   }
 
+  /** Copies the state of this node. */
+  public static Backup of(SimNode node) {
+    return new Backup(node.hardware().store());
+  }
+
   /** The state with which each node of the new cluster starts. */
   public MemoryStore restored() {
     try {

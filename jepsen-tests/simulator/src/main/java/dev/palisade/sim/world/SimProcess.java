@@ -117,6 +117,7 @@ final class SimProcess implements ReplicaListener {
     // If the wall clock is behind the log's newest timestamp, the hybrid clock starts ahead of it.
     clockSuspect = isClockTooFarAhead();
     world.oracles().trueTime().starts(node.id());
+    world.archive().ifPresent(archive -> archive.guard(node, this));
     replica.start();
     roster.wake();
     edge.start();

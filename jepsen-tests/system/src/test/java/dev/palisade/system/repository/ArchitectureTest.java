@@ -51,6 +51,7 @@ class ArchitectureTest {
   private static final String BACKUP = "dev.palisade.kv.backup..";
   static final String ARCHIVE = "dev.palisade.kv.backup.archive";
   static final String SHIP = "dev.palisade.kv.backup.ship";
+  static final String ROLLBACK = "dev.palisade.kv.backup.rollback";
   static final String REHEARSAL = "dev.palisade.kv.backup.rehearsal";
   private static final String ETCD = "dev.palisade.kv.etcd..";
   private static final String MIGRATION = "dev.palisade.kv.migration..";
@@ -276,6 +277,10 @@ class ArchitectureTest {
       room(SHIP, ARCHIVE, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
 
   @ArchTest
+  static final ArchRule theCheckOfAFolderKnowsNoStorageEngine =
+      room(ROLLBACK, ARCHIVE, SHIP, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
+
+  @ArchTest
   static final ArchRule rehearsalsKnowNoStorageEngine = room(REHEARSAL, ARCHIVE, RAFT, CLOCK);
 
   @ArchTest
@@ -395,6 +400,7 @@ class ArchitectureTest {
           PROTO_ETCD,
           ARCHIVE,
           SHIP,
+          ROLLBACK,
           "dev.palisade.checker.causal",
           "dev.palisade.client");
 

@@ -17,6 +17,7 @@ import static dev.palisade.system.repository.ArchitectureTest.MODEL;
 import static dev.palisade.system.repository.ArchitectureTest.RAFT;
 import static dev.palisade.system.repository.ArchitectureTest.REHEARSAL;
 import static dev.palisade.system.repository.ArchitectureTest.REPLICA;
+import static dev.palisade.system.repository.ArchitectureTest.ROLLBACK;
 import static dev.palisade.system.repository.ArchitectureTest.SHIP;
 import static dev.palisade.system.repository.ArchitectureTest.STATE;
 import static dev.palisade.system.repository.ArchitectureTest.named;
@@ -70,7 +71,7 @@ class PurityTest {
       Stream.of(
               new String[] {
                 RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE,
-                ARCHIVE, REHEARSAL, SHIP, HEALTH, HISTORY
+                ARCHIVE, REHEARSAL, ROLLBACK, SHIP, HEALTH, HISTORY
               },
               ETCD,
               SIMULATED)

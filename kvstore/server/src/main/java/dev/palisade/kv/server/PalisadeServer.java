@@ -7,6 +7,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.audit.AuditLog;
+import dev.palisade.kv.backup.rollback.RollbackCheck;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.admission.Connections;
@@ -72,6 +73,7 @@ import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.core.Event;
 import dev.palisade.raft.jobs.Halt;
 import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.jobs.Jobs;
@@ -164,7 +166,9 @@ public final class PalisadeServer implements AutoCloseable {
     jobs = ofProcess.group(this::halted);
     tls = NodeTls.open(config);
     tls.all().forEach(each -> jobs.atStop(each::close));
-    backup = config.backup() == null ? null : new ContinuousBackup(upkeep, config, config.backup());
+    storage = nodeStorage.storage();
+    state = new RestorableStateMachine(storage, config.memory().stateSizes());
+    backup = openBackup();
     AuditLog audit = config.security().audit().open(jobs, config.data());
     clientThread = jobs.start(ClientScheduler.JOB);
     clients = new ClientLoop(clientThread.loop(), e -> halted("clients", e));
@@ -181,8 +185,6 @@ public final class PalisadeServer implements AutoCloseable {
         new Tracing(jobs, config.self(), config.traces().collector(), share, events::tracesDropped);
     timer = jobs.start(EdgeTimer.CALL_TIMERS);
     longReads = new LongReads(jobs);
-    storage = nodeStorage.storage();
-    state = new RestorableStateMachine(storage, config.memory().stateSizes());
     node = startReplica(nodeStorage, events, diagnostics.events(), tracing);
     node.answerNewcomers(config.cluster().charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
@@ -222,6 +224,12 @@ public final class PalisadeServer implements AutoCloseable {
     etcd = ofEtcd == null ? null : etcdPort(ofEtcd, access, accepted);
   }
 
+  private @Nullable ContinuousBackup openBackup() throws IOException {
+    return config.backup() == null
+        ? null
+        : new ContinuousBackup(upkeep, config, config.backup(), state.machine());
+  }
+
   private RaftNode<Outcome> startReplica(
       NodeStorage nodeStorage, EventCounts events, RecentEvents recent, Tracing tracing)
       throws IOException {
@@ -234,7 +242,8 @@ public final class PalisadeServer implements AutoCloseable {
               config.storage().snapshots(),
               new NodeEvents(
                   leadership, clients, events, recent, tracing, () -> removed.complete(null)),
-              jobs));
+              jobs),
+          backup == null ? Event.Restrained.NOT : RollbackCheck.AT_START);
     } catch (IOException | RuntimeException e) {
       upkeep.close();
       jobs.close();

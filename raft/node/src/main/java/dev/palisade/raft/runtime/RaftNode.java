@@ -252,7 +252,9 @@ public final class RaftNode<R> implements AutoCloseable {
     return start(config, parts, Event.Restrained.NOT);
   }
 
-  /** The same for a node that is {@linkplain Replica#restrain restrained} from its first turn on. */
+  /**
+   * The same for a node that is {@linkplain Replica#restrain restrained} from its first turn on.
+   */
   public static <R> RaftNode<R> start(NodeConfig config, Parts<R> parts, Event.Restrained restraint)
       throws IOException {
     Storage storage = Storage.open(config, parts.jobs());
