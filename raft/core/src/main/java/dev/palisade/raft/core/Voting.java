@@ -39,8 +39,8 @@ final class Voting {
     }
     boolean granted =
         !hearsLeader
-            && request.term() > state.term()
             && !lacksCommitted(request.lastEntry())
+            && request.term() > state.term()
             && request.lastEntry().isAtLeastAsUpToDateAs(state.lastForVotes());
     if (!hearsLeader && !request.lastEntry().isAtLeastAsUpToDateAs(state.log().last())) {
       state.blocksCandidate(true);
