@@ -188,6 +188,9 @@ public final class Simulation {
     if (scenario.profile() == Profile.MEMORY) {
       return new MemoryRun(scenario, plan, listener).run();
     }
+    if (scenario.profile() == Profile.ROLLBACK) {
+      return new RollbackRun(scenario, plan, listener).run();
+    }
     if (scenario.profile() == Profile.STORM) {
       return StormReport.of(scenario, listener);
     }

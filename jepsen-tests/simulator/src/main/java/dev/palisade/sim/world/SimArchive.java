@@ -2,11 +2,17 @@ package dev.palisade.sim.world;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Names;
+import dev.palisade.kv.backup.rollback.ReplicaPast;
+import dev.palisade.kv.backup.rollback.RollbackCheck;
 import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.backup.ship.Policy;
 import dev.palisade.kv.backup.ship.ReplicaSource;
 import dev.palisade.kv.backup.ship.Source;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.sim.oracle.Oracle;
+import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,6 +21,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The archive of a simulated cluster. While faults last, it is away at times, and requests fail, of
@@ -53,21 +60,105 @@ public final class SimArchive implements Archive {
   private final TreeMap<NodeId, SimNote> notes = new TreeMap<>();
   private long quotaBytes = Long.MAX_VALUE;
   private long awayUntilNanos;
+  private long identity;
+  private @Nullable NodeId blind;
   private boolean isChecking;
 
+  /** Whether its only faults are the outages of {@link #beAway}. No oracle reads it then. */
+  private final boolean isIntact;
+
   public SimArchive(World world, long faultyUntilNanos) {
+    this(world, faultyUntilNanos, false);
+  }
+
+  /** An archive that keeps all objects, for a cluster whose history may change. */
+  public static SimArchive intact(World world) {
+    return new SimArchive(world, 0, true);
+  }
+
+  private SimArchive(World world, long faultyUntilNanos, boolean isIntact) {
+    this.isIntact = isIntact;
     this.world = world;
     this.faultyUntilNanos = faultyUntilNanos;
     rng = Rng.of(world.seed(), "archive");
     boolean misbehaves = rng.chance(0.5);
     policy = misbehaves && Rng.of(world.seed(), "retention").chance(0.5) ? LONG_KEPT : POLICY;
     oracle = new ArchiveOracle(world, this, policy.keepMillis());
+    if (isIntact) {
+      return;
+    }
     if (misbehaves) {
       misbehaveSometimes();
     } else {
       world
           .scheduler()
           .after(rng.between(2 * SECOND, 10 * SECOND), () -> SimCopy.begin(world, this));
+    }
+  }
+
+  /** Checks the folder of a process against the archive; call it before the first turn. */
+  void guard(SimNode node, SimProcess process) {
+    Replica<?> replica = process.replica();
+    replica.restrain(RollbackCheck.AT_START);
+    RollbackCheck check =
+        new RollbackCheck(
+            new ReplicaPast(
+                replica, process::machine, ReplicaPast.Found.in(process.machine(), true)),
+            asked -> new Seen(node.id(), asked),
+            node.hardware().clock(),
+            notesOf(node.id()).ofCheck(),
+            replica::restrain);
+    check(node, process, check, 0);
+  }
+
+  private void check(SimNode node, SimProcess process, RollbackCheck check, long afterNanos) {
+    node.run(
+        process,
+        afterNanos,
+        () -> {
+          check.tick();
+          check.look();
+          check(node, process, check, SECOND / 10);
+        });
+  }
+
+  private SimNote notesOf(NodeId node) {
+    return notes.computeIfAbsent(node, _ -> new SimNote());
+  }
+
+  /** What a reader finds under an identity. It suffers outages, but begins none. */
+  private final class Seen implements Archive {
+    private final NodeId reader;
+    private final long asked;
+
+    Seen(NodeId reader, long asked) {
+      this.reader = reader;
+      this.asked = asked;
+    }
+
+    @Override
+    public List<Archive.Item> list(String folder, String after, int most) throws IOException {
+      requireNotAway();
+      if (reader.equals(blind)) {
+        throw new IOException("access denied");
+      }
+      return asked == identity ? listed(folder, after, most) : List.of();
+    }
+
+    @Override
+    public byte[] get(String name) throws IOException {
+      requireNotAway();
+      return contentOf(name);
+    }
+
+    @Override
+    public void put(String name, byte[] content) {
+      throw new Violation(Oracle.ARCHIVE, "the check of a folder writes " + name);
+    }
+
+    @Override
+    public void delete(String name) {
+      throw new Violation(Oracle.ARCHIVE, "the check of a folder deletes " + name);
     }
   }
 
@@ -91,13 +182,7 @@ public final class SimArchive implements Archive {
                                 ByteBuffer.allocate(0),
                                 parts,
                                 snapshots.pin(snapshot))));
-    Keeper keeper =
-        new Keeper(
-            source,
-            this,
-            node.hardware().clock(),
-            policy,
-            notes.computeIfAbsent(node.id(), _ -> new SimNote()));
+    Keeper keeper = new Keeper(source, this, node.hardware().clock(), policy, notesOf(node.id()));
     process
         .replica()
         .snapshotter()
@@ -116,6 +201,9 @@ public final class SimArchive implements Archive {
   }
 
   private boolean keep(SimNode node, Source source, Keeper keeper) {
+    if (identity == 0 && node.machine() instanceof KvStateMachine state) {
+      identity = state.lineage().identity();
+    }
     Keeper.Look before = keeper.look();
     boolean hasMore = keeper.runOnce();
     Keeper.Look look = keeper.look();
@@ -131,9 +219,11 @@ public final class SimArchive implements Archive {
   }
 
   private void withoutFaults(Runnable check) {
-    isChecking = true;
-    check.run();
-    isChecking = false;
+    if (!isIntact) {
+      isChecking = true;
+      check.run();
+      isChecking = false;
+    }
   }
 
   private void misbehaveSometimes() {
@@ -204,6 +294,33 @@ public final class SimArchive implements Archive {
     return objects.values().stream().mapToLong(content -> content.length).sum();
   }
 
+  /** An intact archive does not answer for this long. */
+  public void beAway(long nanos) {
+    world.trace().note("the target is away for " + nanos / 1_000_000 + " ms");
+    awayUntilNanos = world.scheduler().nowNanos() + nanos;
+  }
+
+  /** The check of this node's folder never gets an answer from now on. */
+  public void hideFrom(NodeId node) {
+    world.trace().note("the target refuses the check of " + node);
+    blind = node;
+  }
+
+  /** The last entry in any object; 0 for none. */
+  public long endIndex() {
+    return objects.keySet().stream()
+        .filter(name -> name.startsWith(Names.LOG) || name.startsWith(Names.BASES))
+        .mapToLong(name -> Names.numbers(name)[0])
+        .max()
+        .orElse(0);
+  }
+
+  /** Copies what a node's folder says of the archive; the result puts it back. */
+  public Runnable copyNotes(NodeId node) {
+    SimNote copy = notesOf(node).copy();
+    return () -> notes.put(node, copy);
+  }
+
   /** Whether a node has reported this entry as restorable after a full check, and rightly so. */
   public boolean reaches(long index) {
     return oracle.reachedIndex() >= index;
@@ -245,6 +362,10 @@ public final class SimArchive implements Archive {
   @Override
   public byte[] get(String name) throws IOException {
     requirePresent();
+    return contentOf(name);
+  }
+
+  private byte[] contentOf(String name) throws IOException {
     byte[] content = objects.get(name);
     if (content == null || spoiled.contains(name)) {
       throw new Archive.DamagedException(name, "is missing or damaged");
@@ -255,6 +376,10 @@ public final class SimArchive implements Archive {
   @Override
   public List<Archive.Item> list(String folder, String after, int most) throws IOException {
     requirePresent();
+    return listed(folder, after, most);
+  }
+
+  private List<Archive.Item> listed(String folder, String after, int most) {
     return objects.tailMap(after, false).entrySet().stream()
         .takeWhile(each -> each.getKey().startsWith(folder))
         .limit(most)
@@ -271,7 +396,11 @@ public final class SimArchive implements Archive {
     if (isFaulty() && now >= awayUntilNanos && rng.chance(0.01)) {
       awayUntilNanos = now + rng.between(0, 8 * SECOND);
     }
-    if (isFaulty() && now < awayUntilNanos) {
+    requireNotAway();
+  }
+
+  private void requireNotAway() throws IOException {
+    if ((isIntact || isFaulty()) && world.scheduler().nowNanos() < awayUntilNanos) {
       throw new IOException("the target is away");
     }
   }
