@@ -3,8 +3,8 @@ package dev.palisade.sim.fault;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.sim.world.FolderCopy;
+import dev.palisade.sim.world.OldCopy;
 import dev.palisade.sim.world.Rng;
-import dev.palisade.sim.world.Rollback;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Copies the folders of nodes at random moments, and puts single ones back; see {@link Rollback}.
+ * Copies the folders of nodes at random moments, and puts single ones back; see {@link OldCopy}.
  * Not thread-safe.
  */
 public final class OldCopies {
@@ -30,7 +30,7 @@ public final class OldCopies {
   }
 
   public void begin() {
-    world.nodes().forEach(node -> node.rollback().noteCommits());
+    world.nodes().forEach(node -> node.oldCopy().noteCommits());
     long gap = rng.pick(List.of(SECOND / 5, SECOND / 2, SECOND));
     for (long at = rng.around(gap); at < untilNanos; at += rng.around(gap)) {
       world.scheduler().at(at, this::act);
@@ -67,7 +67,7 @@ public final class OldCopies {
         && node.isSound()
         && world.canLose(node.id())
         && world.scheduler().nowNanos() < untilNanos) {
-      node.rollback().begin(rng.pick(own));
+      node.oldCopy().begin(rng.pick(own));
     }
   }
 

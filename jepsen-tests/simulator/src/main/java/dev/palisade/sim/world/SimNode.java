@@ -32,7 +32,7 @@ public final class SimNode {
   private final Delays delays;
   private final Losses losses;
   private final Supervisor supervisor;
-  private final Rollback rollback = new Rollback(this);
+  private final OldCopy oldCopy = new OldCopy(this);
 
   /** Whether it was ever started. */
   private boolean joined;
@@ -126,7 +126,7 @@ public final class SimNode {
   public boolean isSound() {
     return hardware.isSound()
         && !losses.isQuarantined()
-        && rollback.isOver()
+        && oldCopy.isOver()
         && processState() != ProcessState.LOST;
   }
 
@@ -228,7 +228,7 @@ public final class SimNode {
   public void start() {
     if (joined && !isAway && processState() == ProcessState.DOWN) {
       unnoticed = false;
-      rollback.beforeStart();
+      oldCopy.beforeStart();
       supervisor.start();
     }
   }
@@ -268,8 +268,8 @@ public final class SimNode {
   }
 
   /** The older copy on which it runs alone among its peers, until it has caught up. */
-  public Rollback rollback() {
-    return rollback;
+  public OldCopy oldCopy() {
+    return oldCopy;
   }
 
   /** Flips a bit in the log of the running process; a link or the next start will find it. */

@@ -231,7 +231,7 @@ final class SimProcess implements ReplicaListener {
     received.forEach(from -> world.oracles().contacts().heard(from, node.id(), now));
     received.clear();
     replica.runOnce();
-    node.rollback().turnEnded(this);
+    node.oldCopy().turnEnded(this);
     if (clockSuspect
         || replica.clock().aheadMillis() <= world.server().maxClockOffsetMillis() + 1) {
       setTimer();
@@ -256,7 +256,7 @@ final class SimProcess implements ReplicaListener {
     writerDue = false;
     long syncNanos = node.hardware().longSyncNanos();
     replica.logWriter().runOnce(syncNanos == 0 ? Runnable::run : afterSync::add);
-    node.rollback().wrote(this);
+    node.oldCopy().wrote(this);
     if (!afterSync.isEmpty()) {
       node.run(this, syncNanos, this::syncEnded);
     }
@@ -448,7 +448,7 @@ final class SimProcess implements ReplicaListener {
   @Override
   public void flagChanged(LogFlag flag, boolean isRaised) {
     world.trace().note(node.id() + (isRaised ? " raises " : " lowers ") + flag);
-    if (isRaised && (flag == LogFlag.DIVERGED || !node.rollback().hasHappened())) {
+    if (isRaised && (flag == LogFlag.DIVERGED || !node.oldCopy().hasHappened())) {
       throw new Violation(Oracle.OLD_COPY, node.id() + " raises " + flag + " without a reason");
     }
   }

@@ -410,7 +410,7 @@ public final class World {
                       if (!receiver.roster().admits(from, folder, message)) {
                         return;
                       }
-                      if (!node(to).rollback().admits(receiver, message)) {
+                      if (!node(to).oldCopy().admits(receiver, message)) {
                         return;
                       }
                       receiver.replica().receive(from, message, entries);

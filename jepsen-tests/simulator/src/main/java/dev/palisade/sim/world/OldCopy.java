@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * or the node ends before it could write anything down, it gets its real folder back. Not
  * thread-safe.
  */
-public final class Rollback {
+public final class OldCopy {
   private enum Phase {
     OVER,
     HIDDEN,
@@ -39,7 +39,7 @@ public final class Rollback {
   private boolean hasHappened;
   private boolean notesCommits;
 
-  Rollback(SimNode node) {
+  OldCopy(SimNode node) {
     this.node = node;
   }
 
