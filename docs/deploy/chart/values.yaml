@@ -1,5 +1,5 @@
 # docs/operate/kubernetes.md has the steps.
-image: palisade:0.4.0-SNAPSHOT
+image: palisade:0.5.0-SNAPSHOT
 imagePullSecrets: []
 
 # To change this number, also add or remove the members.
