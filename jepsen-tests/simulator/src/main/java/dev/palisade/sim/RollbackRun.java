@@ -2,12 +2,14 @@ package dev.palisade.sim;
 
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.oracle.ArchivedTokens;
 import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.FolderCopy;
+import dev.palisade.sim.world.KeptHistory;
 import dev.palisade.sim.world.OwnProposal;
 import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
@@ -102,6 +104,37 @@ final class RollbackRun {
     world.nodes().forEach(SimNode::losePower);
     world.nodes().forEach(SimNode::start);
     observe(phases, mustServe);
+    if (mustServe && world.nodes().size() > 1) {
+      goOnWithoutOne(phases);
+    }
+  }
+
+  /** The archive stays away, so the others cannot know what they lack. */
+  private void goOnWithoutOne(Phases phases) {
+    SimNode keeper = rng.pick(world.nodes());
+    keeper.oldCopy().noteCommits();
+    copies.clear();
+    copyFolders(true);
+    copies.removeIf(copy -> copy.node() == keeper);
+    long shared = lastCommitted();
+    long needed = loggedIndex + 2;
+    phases.await("entries that no copy has", () -> ConvergenceCheck.applied(keeper) >= needed);
+    EntryId own = world.oracles().applied().idAt(needed);
+    pass(SECOND / 2);
+    phases.await("a later write", () -> ConvergenceCheck.applied(keeper) > needed + 8);
+    KeptHistory history = new KeptHistory(keeper, shared, own);
+
+    tokens.excuse(true);
+    putBack(shared);
+    archive.beAway(Long.MAX_VALUE / 2);
+    copies.forEach(copy -> copy.node().join());
+    observe(phases, true);
+    keeper.join();
+    pass(2 * SECOND);
+    observe(phases, true);
+    if (world.leader() instanceof SimNode leader) {
+      history.require(leader);
+    }
   }
 
   private boolean haveAllTheNewestLevel() {

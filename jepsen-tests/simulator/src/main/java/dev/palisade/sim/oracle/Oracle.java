@@ -12,6 +12,8 @@ public enum Oracle {
   EMPTY_START("a node that lost its disk takes no part again, and no other node is refused"),
   OLD_COPY(
       "a replica serves nothing once a leader has shown that its folder went back, until it has caught up; no other replica doubts its log"),
+  KEPT_HISTORY(
+      "a replica keeps the committed entries that the others have lost, and serves nothing"),
   EQUAL_STATE("replicas that applied the same entries have the same outcomes and the same hash"),
   STATE_MODEL("outcomes and reads agree with a simple model of the commands"),
   REVISION_ORDER("revisions rise by one with each change and with nothing else"),

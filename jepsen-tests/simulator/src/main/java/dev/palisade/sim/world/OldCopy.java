@@ -38,6 +38,7 @@ public final class OldCopy {
 
   private boolean hasHappened;
   private boolean notesCommits;
+  private boolean hasOtherHistory;
 
   OldCopy(SimNode node) {
     this.node = node;
@@ -83,6 +84,15 @@ public final class OldCopy {
 
   boolean hasHappened() {
     return hasHappened;
+  }
+
+  /** The folders of all other nodes have gone back in time. */
+  void expectOtherHistory() {
+    hasOtherHistory = true;
+  }
+
+  boolean hasOtherHistory() {
+    return hasOtherHistory;
   }
 
   boolean admits(SimProcess process, Message message) {

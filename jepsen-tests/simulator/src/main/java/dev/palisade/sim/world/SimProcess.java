@@ -114,7 +114,9 @@ final class SimProcess implements ReplicaListener {
   }
 
   void start() {
-    world.oracles().logs().holds(node.id(), wal.base(), wal.entryIds());
+    if (!node.oldCopy().hasOtherHistory()) {
+      world.oracles().logs().holds(node.id(), wal.base(), wal.entryIds());
+    }
     // If the wall clock is behind the log's newest timestamp, the hybrid clock starts ahead of it.
     clockSuspect = isClockTooFarAhead();
     world.oracles().trueTime().starts(node.id());
@@ -448,15 +450,18 @@ final class SimProcess implements ReplicaListener {
   @Override
   public void flagChanged(LogFlag flag, boolean isRaised) {
     world.trace().note(node.id() + (isRaised ? " raises " : " lowers ") + flag);
-    if (isRaised && (flag == LogFlag.DIVERGED || !node.oldCopy().hasHappened())) {
+    OldCopy copy = node.oldCopy();
+    if (isRaised && !(flag == LogFlag.DIVERGED ? copy.hasOtherHistory() : copy.hasHappened())) {
       throw new Violation(Oracle.OLD_COPY, node.id() + " raises " + flag + " without a reason");
     }
   }
 
   @Override
   public void contradicted(NodeId from, EntryId entry) {
-    throw new Violation(
-        Oracle.LOG_MATCHING, from + " sends " + entry + ", which differs on " + node.id());
+    if (!node.oldCopy().hasOtherHistory()) {
+      throw new Violation(
+          Oracle.LOG_MATCHING, from + " sends " + entry + ", which differs on " + node.id());
+    }
   }
 
   @Override
