@@ -2,6 +2,7 @@ package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.SystemErrors;
 import dev.palisade.raft.jobs.Jobs;
 import java.io.ByteArrayInputStream;
 import java.io.File;
@@ -16,14 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Objects as files. It never creates its root, which would hide a volume that is not mounted. */
 final class FolderTarget implements ArchiveTarget {
-  /** ENOSPC and EDQUOT, as glibc, musl and macOS word them. Java does not tell the number. */
-  private static final Pattern NO_ROOM =
-      Pattern.compile("No space left on device|[Qq]uota exceeded");
-
   private final Path root;
   private final Drafts drafts;
 
@@ -44,10 +40,10 @@ final class FolderTarget implements ArchiveTarget {
     }
   }
 
-  /** The system may word its errors in another language, so the room that is left counts too. */
+  /** A network file system may report another error, so the room that is left counts too. */
   boolean isFull(IOException failure, long wantedBytes) {
     File volume = root.toFile();
-    return NO_ROOM.matcher(String.valueOf(failure.getMessage())).find()
+    return SystemErrors.isNoSpace(failure)
         || (volume.getTotalSpace() > 0 && volume.getUsableSpace() <= wantedBytes);
   }
 
