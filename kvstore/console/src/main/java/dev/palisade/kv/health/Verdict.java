@@ -60,7 +60,7 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
         ? new SilentMembers(cluster, missing).withoutMajority()
         : new Finding(
             "Electing a leader",
-            "Writes wait until a majority agrees. If this lasts, check the network between the nodes.");
+            "Writes wait until a majority agrees. If this lasts, follow the warnings of the nodes, or check the network between them.");
   }
 
   private static Stream<Finding> unanswered(ClusterStatus cluster) {

@@ -51,7 +51,8 @@ class GuardedListenerTest {
     for (Method method : ReplicaListener.class.getMethods()) {
       @Nullable Object[] arguments = new @Nullable Object[method.getParameterCount()];
       for (int i = 0; i < arguments.length; i++) {
-        arguments[i] = method.getParameterTypes()[i] == long.class ? (Object) 1L : null;
+        Class<?> type = method.getParameterTypes()[i];
+        arguments[i] = type == long.class ? (Object) 1L : type == boolean.class ? true : null;
       }
       method.invoke(listener, arguments);
       names.add(method.getName());
