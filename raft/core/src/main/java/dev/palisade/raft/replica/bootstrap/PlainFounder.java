@@ -3,6 +3,7 @@ package dev.palisade.raft.replica.bootstrap;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A founder that needs only a majority, and enters the cluster that others have begun. */
 final class PlainFounder implements Mode {
@@ -16,6 +17,9 @@ final class PlainFounder implements Mode {
 
   /** Whether voting begins only when all members have come. */
   private final boolean needsAll;
+
+  /** It stays chosen while this node listens, even if the other founders stop answering. */
+  private Decision.@Nullable Start chosen;
 
   PlainFounder(PeerAnswers answers, Founders founders, boolean needsAll) {
     this.answers = answers;
@@ -51,13 +55,15 @@ final class PlainFounder implements Mode {
       return admission.decide(running, founders.charter(), nowNanos);
     }
     admission.noPeerRuns(nowNanos);
-    boolean mayVote = hasQuorum() && !founders.wouldHideData(List.of(), nowNanos);
     listening.observe(true, nowNanos);
-    if (!admission.hasAskedEnough(mayVote, hasData(), founders.patienceNanos(), nowNanos)) {
-      return new Decision.Wait();
+    boolean hidesData = founders.wouldHideData(List.of(), nowNanos);
+    boolean mayVote = hasQuorum() && !hidesData;
+    if (admission.hasAskedEnough(mayVote, hasData(), founders.patienceNanos(), nowNanos)
+        && founders.vote(nowNanos) instanceof Decision.Start start) {
+      chosen = start;
     }
-    Decision voted = founders.vote(nowNanos);
-    return hasData() || listening.hasLasted(LISTEN_NANOS, nowNanos) ? voted : new Decision.Wait();
+    boolean hasListened = hasData() || listening.hasLasted(LISTEN_NANOS, nowNanos);
+    return chosen != null && hasListened && !hidesData ? chosen : new Decision.Wait();
   }
 
   @Override
