@@ -83,13 +83,16 @@ class OlderCopyIT {
                 assertThat(cluster.logFile(keeper))
                     .content()
                     .contains("P2081", "palisade recover"));
+    put("balance", "the others serve on");
+    for (int other : others) {
+      cluster.kill(other); // The client would read there.
+    }
     try (PalisadeClient client = clientOf(keeper, Duration.ofSeconds(2))) {
       eventually("the node is unready")
           .until(() -> client.status(endpoints.get(keeper - 1)).repairing());
       assertThatThrownBy(() -> client.get("balance", ReadOptions.stale()))
           .isInstanceOf(PalisadeException.class);
     }
-    put("balance", "the others serve on");
     cluster.killAll();
     assertThat(recoveredBalance(keeper)).isEqualTo("acknowledged");
   }
