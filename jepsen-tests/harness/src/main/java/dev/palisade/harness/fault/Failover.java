@@ -2,6 +2,7 @@ package dev.palisade.harness.fault;
 
 import dev.palisade.harness.client.NodeClient;
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Life;
 import dev.palisade.harness.verdict.CheckResult;
 import dev.palisade.harness.verdict.CheckResult.Outcome;
 import java.time.Duration;
@@ -40,6 +41,10 @@ final class Failover {
    */
   private static final int PART_FOR_WORKLOADS = 4;
 
+  /** The kernel sends SIGCONT to a group of processes that loses its shell while one is stopped. */
+  private static final String RESUMED_EARLY =
+      "another program resumed the leader, as happens when the shell of this run exits; run it again";
+
   private final LeaderFault kind;
   private final Cluster cluster;
   private final RunClients run;
@@ -52,6 +57,7 @@ final class Failover {
   private final List<String> violations = new ArrayList<>();
   private final Map<String, Object> figures = new LinkedHashMap<>();
   private long firstViolationNanos;
+  private boolean wasResumedEarly;
 
   /** The leader with its fault, and the last token that it granted. */
   private record Deposed(int node, long token, String faultId, long sinceNanos) {}
@@ -94,11 +100,14 @@ final class Failover {
       awaitWorkloads();
       replace(await("no leader granted a token", this::depose));
     } catch (NotProvoked e) {
-      if (violations.isEmpty()) {
+      if (violations.isEmpty() && !wasResumedEarly) {
         return CheckResult.of(name, Outcome.UNDECIDED, String.valueOf(e.getMessage()), figures);
       }
     } finally {
       clients.values().forEach(NodeClient::close);
+    }
+    if (violations.isEmpty() && wasResumedEarly) {
+      return CheckResult.of(name, Outcome.UNDECIDED, RESUMED_EARLY, figures);
     }
     return violations.isEmpty()
         ? CheckResult.of(name, Outcome.VERIFIED, String.join("; ", shown), figures)
@@ -203,7 +212,8 @@ final class Failover {
         "the leader n%d was %s for %s".formatted(old.node(), kind.participle(), since(old));
     figures.put("calls", count.calls());
     figures.put("acknowledged", count.acknowledged());
-    if (count.acknowledged() > 0) {
+    wasResumedEarly = kind == LeaderFault.PAUSE && cluster.life(old.node()) == Life.UP;
+    if (count.acknowledged() > 0 && !wasResumedEarly) {
       violated(
           "%s, but acknowledged %,d of %,d calls"
               .formatted(fault, count.acknowledged(), count.calls()));

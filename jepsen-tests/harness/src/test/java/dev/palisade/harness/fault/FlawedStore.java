@@ -29,6 +29,7 @@ final class FlawedStore implements SystemUnderTest, RunClients {
   private final AtomicLong liveToken = new AtomicLong();
   private final AtomicLong events = new AtomicLong();
   private volatile BooleanSupplier hasFault = () -> false;
+  private volatile Runnable beforeGrant = () -> {};
 
   FlawedStore(Flaw flaw) {
     this.flaw = flaw;
@@ -36,6 +37,10 @@ final class FlawedStore implements SystemUnderTest, RunClients {
 
   void sufferFrom(Nemesis nemesis) {
     hasFault = () -> !nemesis.activeNow().isEmpty();
+  }
+
+  void beforeEachGrant(Runnable action) {
+    beforeGrant = action;
   }
 
   @Override
@@ -109,6 +114,7 @@ final class FlawedStore implements SystemUnderTest, RunClients {
     @Override
     public long grant(String fence) throws IOException {
       requireMajority();
+      beforeGrant.run();
       return liveToken.incrementAndGet();
     }
 

@@ -64,6 +64,23 @@ class ForcedFailoverTest {
         .startsWith("the leader n1 was cut off, but no successor acknowledged a write within");
   }
 
+  @Test
+  void aLeaderThatAnotherProgramResumesIsNotBlamedForItsAnswers() throws IOException {
+    FlawedStore store = new FlawedStore(Flaw.LEADER_GOES_ON);
+    try (Cluster cluster = start(store, 3);
+        Nemesis nemesis =
+            Nemesis.start(cluster, plan("none"), noTime(), folder.resolve("faults.jsonl"))) {
+      store.sufferFrom(nemesis);
+      store.beforeEachGrant(() -> cluster.resume(1));
+
+      CheckResult result =
+          new Failover(LeaderFault.PAUSE, cluster, store, nemesis, PATIENT).force();
+
+      assertThat(result.outcome()).as(result.summary()).isEqualTo(Outcome.UNDECIDED);
+      assertThat(result.summary()).startsWith("another program resumed the leader");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"CUT, 2", "PAUSE, 2", "KILL, 1"})
   void itDemandsNoSuccessorOfTooFewNodes(LeaderFault kind, int nodes) throws IOException {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The note of a {@link RollbackCheck}, as a line in the data folder; docs/internals/formats.md
- * describes it. A disk that cannot keep it does not stop the node, whose next start looks anew.
+ * describes it. A disk that cannot keep it does not stop the node, whose next start checks again.
  *
  * @param archive a word for the cluster and its target; the note of another one does not count
  */
