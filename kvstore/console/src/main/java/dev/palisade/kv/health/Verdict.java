@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -38,10 +39,16 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
   public static Verdict of(ClusterStatus cluster) {
     StatusResponse informed = cluster.bestInformed().orElse(null);
     if (informed == null || informed.getLeader() == 0) {
-      return new Verdict(Level.BAD, withoutLeader(cluster), failures(cluster).toList());
+      return new Verdict(Level.BAD, withoutLeader(cluster), failures(cluster, _ -> true).toList());
     }
+    Predicate<Failure> isSymptom = each -> each.getKind().equals("work") && lacksData(cluster);
     List<Finding> found =
-        Stream.of(unanswered(cluster), failures(cluster), unready(cluster), warnings(cluster))
+        Stream.of(
+                unanswered(cluster),
+                failures(cluster, isSymptom.negate()),
+                unready(cluster),
+                failures(cluster, isSymptom),
+                warnings(cluster))
             .flatMap(findings -> findings)
             .toList();
     return found.isEmpty()
@@ -76,9 +83,17 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
                     "All members answer at other addresses. Check this one, or stop using it."));
   }
 
+  /** Such a node may acknowledge nothing. Then it or its leader seems to do no work. */
+  private static boolean lacksData(ClusterStatus cluster) {
+    return cluster.nodes().stream()
+        .flatMap(node -> node.getChecksList().stream())
+        .anyMatch(check -> check.getName().equals("intact") && !check.getPassed());
+  }
+
   /** Leaves out that a node is down if the headline says so already. */
-  private static Stream<Finding> failures(ClusterStatus cluster) {
+  private static Stream<Finding> failures(ClusterStatus cluster, Predicate<Failure> wanted) {
     return cluster.failures().stream()
+        .filter(wanted)
         .filter(each -> !each.getKind().equals("down") || cluster.answers(each.getNode()))
         .sorted(Comparator.comparing(each -> OF_THE_NETWORK.contains(each.getKind())))
         .map(Verdict::observed);

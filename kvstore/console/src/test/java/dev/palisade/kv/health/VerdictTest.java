@@ -69,6 +69,23 @@ class VerdictTest {
   }
 
   @Test
+  void aNodeWithAnotherHistoryComesBeforeTheAdviceToRestartIt() {
+    one.getObservedBuilder()
+        .addFailuresBuilder()
+        .setKind("work")
+        .setNode(3)
+        .setSentence("n3 answers, but does no work: restart it");
+    Finding noWork = Verdict.of(answering(one, two, three)).headline();
+    three.addChecksBuilder().setName("intact").setDetail("choose one history");
+
+    Verdict verdict = Verdict.of(answering(one, two, three));
+
+    assertThat(noWork.title()).isEqualTo("Node 3 answers, but does no work");
+    assertThat(verdict.headline().detail()).contains("choose one history");
+    assertThat(verdict.others()).containsExactly(noWork);
+  }
+
+  @Test
   void aFrozenNodeGetsOtherAdviceThanOneThatEnded() {
     hears(one, 3, 12_000);
 

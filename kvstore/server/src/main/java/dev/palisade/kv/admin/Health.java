@@ -151,7 +151,7 @@ public final class Health {
       return new HealthCheck(
           INTACT,
           false,
-          "this node has committed writes that the others lack, and keeps them; stop all nodes, and choose one history with palisade recover (P2081)");
+          "this node has committed writes that the leader lacks, and keeps them; stop all nodes, and choose one history with palisade recover (P2081)");
     }
     if (node.status().flags().contains(LogFlag.OUTDATED)) {
       return new HealthCheck(

@@ -140,11 +140,11 @@ public final class NodeEvents implements ReplicaListener {
         if (isRaised) {
           LOG.atError()
               .log(
-                  "this node has committed writes that the other nodes lack, so their folders were put"
-                      + " back from older copies, and tokens may have been granted twice; it keeps its"
+                  "this node has committed writes that the leader lacks: some nodes went on from older"
+                      + " copies of their folders, and tokens may have been granted twice; it keeps its"
                       + " data and serves nothing. Stop all nodes, and run palisade recover"
                       + " --force-new-cluster on this folder to keep these writes, or on the leader's"
-                      + " to keep those of the others");
+                      + " to keep the other history");
         } else {
           LOG.atInfo().log("a leader has all committed entries of this node; serving again");
         }
@@ -163,7 +163,7 @@ public final class NodeEvents implements ReplicaListener {
                     "{} sent entry {}, which contradicts the log of this node: one of the two logs is"
                         + " wrong, and this node takes no more entries from it ({} times); compare the"
                         + " logs of all nodes with palisade inspect log, and replace the node that"
-                        + " differs from the others",
+                        + " differs from the others, unless a node logs P2081",
                     from,
                     entry,
                     times));
