@@ -25,6 +25,7 @@ final class Peer {
 
   private final ReplicaState state;
   private final NodeId node;
+  private boolean claimedTooMuch;
   private final Pace appends;
   private final Pace rounds;
   private Progress progress;
@@ -284,8 +285,18 @@ final class Peer {
     } else if (needsSnapshot()) {
       feed();
     } else {
-      sendAppend(progress.next(), progress.next());
+      long next = progress.next();
+      sendAppend(
+          next, claimedTooMuch && progress instanceof Progress.Probe ? chunkEnd(next) : next);
     }
+  }
+
+  /**
+   * The follower has acknowledged entries that this leader never wrote, so another leader has used
+   * this term. Only their content can show that, so a repeated probe carries entries from now on.
+   */
+  void claimedTooMuch() {
+    claimedTooMuch = true;
   }
 
   /** The follower holds the log durably up to {@code durableIndex}. */

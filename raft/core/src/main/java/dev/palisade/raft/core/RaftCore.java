@@ -299,6 +299,9 @@ public final class RaftCore {
     String defect = check.defectOf(from, message, role);
     if (defect != null) {
       state.emit(new Effect.MessageRefused(from, defect));
+      if (role instanceof Leader leader && message instanceof Message.AppendReply reply) {
+        leader.noteRefused(from, reply);
+      }
       return role;
     }
     return switch (message) {
