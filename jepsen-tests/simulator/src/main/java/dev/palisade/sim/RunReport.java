@@ -71,7 +71,7 @@ public record RunReport(
         world.trace().hash(),
         world.scheduler().nowNanos(),
         world.scheduler().ran(),
-        world.oracles().elections().count(),
+        world.leaders(),
         answered.values().stream().mapToLong(Long::longValue).sum() + unknown,
         answered,
         unknown,

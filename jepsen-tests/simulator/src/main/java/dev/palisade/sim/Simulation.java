@@ -214,7 +214,7 @@ public final class Simulation {
         world.trace().hash(),
         world.scheduler().nowNanos(),
         world.scheduler().ran(),
-        world.oracles().elections().count(),
+        world.leaders(),
         counts.done() + counts.refused() + counts.unknown(),
         counts.kinds(),
         counts.unknown(),

@@ -34,6 +34,7 @@ public final class World {
   private final Trace trace;
   private final RestoredRevisions revisions = new RestoredRevisions();
   private Oracles oracles = newOracles();
+  private int forgottenLeaders;
   private final Network network;
   private Membership membership;
   private final Configurations configurations;
@@ -107,6 +108,12 @@ public final class World {
     oracles = newOracles();
     oracles.applied().goBackTo(old.applied(), sharedIndex);
     oracles.logs().appliedIn(0, sharedIndex);
+    forgottenLeaders += old.elections().count();
+  }
+
+  /** The terms that had a leader, also before the cluster went back. */
+  public int leaders() {
+    return forgottenLeaders + oracles.elections().count();
   }
 
   /** Most clients that start from now on stay on one node, and ask for no redirects. */
