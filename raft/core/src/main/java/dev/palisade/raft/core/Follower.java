@@ -27,6 +27,7 @@ final class Follower implements Role {
   private final @Nullable NodeId leader;
   private final StuckLeader stuck;
   private final OutdatedLog outdated;
+  private final ReusedTerm reusedTerm;
   private long heardNanos;
   private long deadlineNanos;
 
@@ -64,6 +65,7 @@ final class Follower implements Role {
     this.leader = leader;
     stuck = new StuckLeader(state);
     outdated = new OutdatedLog(state);
+    reusedTerm = new ReusedTerm(state);
     heardNanos = state.nowNanos();
     announcedNanos = state.nowNanos();
     deadlineNanos = state.drawElectionDeadlineNanos();
@@ -152,6 +154,15 @@ final class Follower implements Role {
   /** Call this before {@link #hear}, and before anything else answers the leader. */
   void examine(Message.FromLeader message) {
     outdated.examine(message);
+    if (state.nowNanos() - heardNanos >= state.config().timeouts().electionNanos()) {
+      reusedTerm.suspect();
+    }
+    reusedTerm.examine(message);
+  }
+
+  /** Whether the leader's read index may stand for a state of this replica. */
+  boolean trustsOwnEntries() {
+    return !reusedTerm.isSuspected();
   }
 
   /** A message of this follower's current leader. */
@@ -227,6 +238,12 @@ final class Follower implements Role {
     if (base.index() >= state.log().baseIndex() && !state.log().holds(base)) {
       tellLoss(base.index());
       reply(new Message.AppendRefused(state.term(), base, hintFor(base)));
+      return;
+    }
+    if (base.index() > reusedTerm.trustedIndex()) {
+      // The leader goes back, and sends entries that can be compared.
+      EntryId trusted = state.log().idAt(reusedTerm.trustedIndex());
+      reply(new Message.AppendRefused(state.term(), base, trusted));
       return;
     }
     if (isOnlyCommitNotice(append)) {
@@ -321,8 +338,8 @@ final class Follower implements Role {
   private void acknowledge() {
     long durable = durableOfVerified();
     owesReply = durable < verifiedIndex;
-    acknowledgedIndex = durable;
-    reply(new Message.AppendReply(state.term(), durable, state.isPatient()));
+    acknowledgedIndex = Math.min(durable, reusedTerm.trustedIndex());
+    reply(new Message.AppendReply(state.term(), acknowledgedIndex, state.isPatient()));
     outdated.reached(durable, announcedIndex);
   }
 

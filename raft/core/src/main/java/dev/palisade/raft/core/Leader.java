@@ -252,15 +252,6 @@ final class Leader implements Role {
     return whyItEnded;
   }
 
-  /** The reply was refused; see {@link Peer#claimedTooMuch}. */
-  void noteRefused(NodeId from, Message.AppendReply reply) {
-    if (reply.term() == state.term()
-        && reply.durableIndex() > state.log().lastIndex()
-        && peers.get(from) instanceof Peer peer) {
-      peer.claimedTooMuch();
-    }
-  }
-
   /** Its view of the other replicas. */
   List<Status.Peer> peers() {
     List<Status.Peer> statuses = new ArrayList<>();

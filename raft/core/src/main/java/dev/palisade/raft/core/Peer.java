@@ -25,7 +25,6 @@ final class Peer {
 
   private final ReplicaState state;
   private final NodeId node;
-  private boolean claimedTooMuch;
   private final Pace appends;
   private final Pace rounds;
   private Progress progress;
@@ -285,18 +284,8 @@ final class Peer {
     } else if (needsSnapshot()) {
       feed();
     } else {
-      long next = progress.next();
-      sendAppend(
-          next, claimedTooMuch && progress instanceof Progress.Probe ? chunkEnd(next) : next);
+      sendAppend(progress.next(), progress.next());
     }
-  }
-
-  /**
-   * The follower has acknowledged entries that this leader never wrote, so another leader has used
-   * this term. Only their content can show that, so a repeated probe carries entries from now on.
-   */
-  void claimedTooMuch() {
-    claimedTooMuch = true;
   }
 
   /** The follower holds the log durably up to {@code durableIndex}. */

@@ -66,7 +66,8 @@ import java.util.List;
  *
  * <p>A log that was put back from an older copy does not know what it has lost. {@link OutdatedLog}
  * says what its replica does once a leader shows that. {@link Divergence} keeps the log of a
- * replica that returns after all others were put back.
+ * replica that returns after all others were put back, and {@link ReusedTerm} makes sure that it
+ * notices them.
  *
  * <p>Invariants, beyond those of single types:
  *
@@ -299,9 +300,6 @@ public final class RaftCore {
     String defect = check.defectOf(from, message, role);
     if (defect != null) {
       state.emit(new Effect.MessageRefused(from, defect));
-      if (role instanceof Leader leader && message instanceof Message.AppendReply reply) {
-        leader.noteRefused(from, reply);
-      }
       return role;
     }
     return switch (message) {
@@ -360,7 +358,8 @@ public final class RaftCore {
             ? current
             : new Follower(state, from);
     follower.examine(order);
-    if (state.flags().isEmpty()) { // A request for a read index confirms the leader.
+    boolean isUsable = !(order instanceof Message.ReadIndexReply) || follower.trustsOwnEntries();
+    if (state.flags().isEmpty() && isUsable) { // A request for a read index confirms the leader.
       followerReads.heard(from, order);
     }
     return follower.hear(order);
