@@ -11,7 +11,8 @@ public final class KeptHistory {
   private final EntryId own;
 
   /**
-   * Call it before the keeper returns.
+   * Call it just before the keeper stops. Its record of the commit index is never synced, so this
+   * writes it back; a power cut could otherwise take it, which is a known limit.
    *
    * @param sharedIndex the others have kept the entries up to here
    * @param own a later entry that the keeper has on record as committed
@@ -21,6 +22,7 @@ public final class KeptHistory {
     this.sharedIndex = sharedIndex;
     this.own = own;
     keeper.oldCopy().expectOtherHistory();
+    keeper.hardware().disk().writeBack("COMMITTED");
   }
 
   /**

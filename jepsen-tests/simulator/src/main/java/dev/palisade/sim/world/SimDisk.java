@@ -149,6 +149,14 @@ final class SimDisk implements Disk {
     rotten = other.rotten;
   }
 
+  /** Makes the writes to this file durable, as the kernel does by itself after a while. */
+  void writeBack(String name) {
+    if (names.get(name) instanceof Inode inode) {
+      inode.unsynced.forEach(write -> copy(write, inode.durable, 0, write.bytes.length));
+      inode.unsynced.clear();
+    }
+  }
+
   /** The power failed: a random part of the unconfirmed writes survives, some of them torn. */
   void losePower(Rng rng) {
     operationsToPowerLoss = 0;
