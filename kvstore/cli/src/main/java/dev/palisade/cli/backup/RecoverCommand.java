@@ -133,6 +133,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 + fate
                 + "\n"
                 + NewCluster.startAsEtcd(to)
+                + "a node with names in 'members' keeps its command too; put the new folder in the place of the old one%n"
+                    .formatted()
                 + "never start a node of the old cluster again; start the new one with:%n  "
                     .formatted()
                 + cluster.startLine(to)
