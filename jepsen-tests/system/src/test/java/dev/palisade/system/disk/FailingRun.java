@@ -176,7 +176,7 @@ final class FailingRun {
   private void startAndCheck() throws IOException {
     long acknowledged = follower.acknowledgedIndex();
     start();
-    follower.append(acknowledged, acknowledged);
+    follower.heartbeat(acknowledged);
     assertThat(follower.appliedIndex()).as("applied index").isGreaterThanOrEqualTo(acknowledged);
     checkRows();
     follower.append(follower.appliedIndex(), ALL);

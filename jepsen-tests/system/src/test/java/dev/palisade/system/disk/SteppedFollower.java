@@ -7,6 +7,7 @@ import dev.palisade.kv.rocks.StoreSizes;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.store.StateSizes;
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.TimeSource;
@@ -89,6 +90,12 @@ final class SteppedFollower implements Transport, TimeSource {
   void append(long after, long through) throws IOException {
     EntryBatch entries = leader.entries(after, through);
     deliver(new Message.Append(TERM, ScriptedLeader.idAt(after), entries.ids(), through), entries);
+  }
+
+  /** Gets the heartbeat of a leader that has its acknowledgement of this committed entry. */
+  void heartbeat(long acknowledged) throws IOException {
+    EntryId entry = ScriptedLeader.idAt(acknowledged);
+    deliver(new Message.Heartbeat(TERM, acknowledged, 1, entry, entry), EntryBatch.none(1));
   }
 
   void installSnapshot() throws IOException {
