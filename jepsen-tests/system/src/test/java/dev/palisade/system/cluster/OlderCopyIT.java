@@ -115,6 +115,7 @@ class OlderCopyIT {
                       + ","
                       + file.node(1).clientEndpoint());
       assertThat(run.exitCode()).as(run.err()).isZero();
+      assertThat(run.out()).contains("a node with names in 'members' keeps its command");
       try (PalisadeClient client = recovered.start().client()) {
         return client.get("balance").text().orElseThrow();
       }
