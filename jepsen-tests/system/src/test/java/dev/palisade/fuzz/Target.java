@@ -18,6 +18,7 @@ import dev.palisade.raft.transport.BeatDecoder;
 import dev.palisade.raft.transport.DescriptionDecoder;
 import dev.palisade.raft.transport.PeerFrameDecoder;
 import dev.palisade.raft.transport.SnapshotFrameDecoder;
+import dev.palisade.tls.CertificateDecoder;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
@@ -55,6 +56,8 @@ enum Target {
   BACKUP(new BackupDecoder()),
   /** A database of etcd, up to the state that it becomes. */
   ETCD_DATABASE(new DatabaseDecoder()),
+  /** The certificates that the other side of a handshake shows. */
+  CERTIFICATES(new CertificateDecoder()),
   /** The settings of a server. */
   SETTINGS(new SettingsDecoder()),
   /** A history as Jepsen writes it. */

@@ -34,25 +34,18 @@ final class DerValue {
    * @throws IllegalArgumentException if they end before it does
    */
   static byte[] content(byte[] der) {
-    int lengthBytes = lengthBytes(der);
-    int from = 2 + lengthBytes;
-    if (from <= der.length && lengthBytes < Integer.BYTES) {
-      int length = lengthBytes == 0 ? der[1] : new BigInteger(1, der, 2, lengthBytes).intValue();
-      if (length >= 0 && length <= der.length - from) {
-        return Arrays.copyOfRange(der, from, from + length);
-      }
-    }
-    throw new IllegalArgumentException("a value in DER is cut off");
+    return Arrays.copyOfRange(der, 2 + lengthBytes(der, 0), end(der, 0));
   }
 
   /** The values in a sequence, each with its tag and length. Throws as {@link #content} does. */
   static List<byte[]> parts(byte[] der) {
     List<byte[]> parts = new ArrayList<>();
-    byte[] rest = content(der);
-    while (rest.length > 0) {
-      int end = 2 + lengthBytes(rest) + content(rest).length;
-      parts.add(Arrays.copyOf(rest, end));
-      rest = Arrays.copyOfRange(rest, end, rest.length);
+    byte[] content = content(der);
+    int at = 0;
+    while (at < content.length) {
+      int end = end(content, at);
+      parts.add(Arrays.copyOfRange(content, at, end));
+      at = end;
     }
     return parts;
   }
@@ -63,7 +56,21 @@ final class DerValue {
     return value == null ? List.of() : parts(content(value));
   }
 
-  private static int lengthBytes(byte[] der) {
-    return der.length >= 2 && der[1] < 0 ? der[1] & ~LONG_FORM & 0xFF : 0;
+  /** Where the value ends that begins at this offset. */
+  private static int end(byte[] der, int at) {
+    int lengthBytes = lengthBytes(der, at);
+    int from = at + 2 + lengthBytes;
+    if (from <= der.length && lengthBytes < Integer.BYTES) {
+      int length =
+          lengthBytes == 0 ? der[at + 1] : new BigInteger(1, der, at + 2, lengthBytes).intValue();
+      if (length >= 0 && length <= der.length - from) {
+        return from + length;
+      }
+    }
+    throw new IllegalArgumentException("a value in DER is cut off");
+  }
+
+  private static int lengthBytes(byte[] der, int at) {
+    return der.length - at >= 2 && der[at + 1] < 0 ? der[at + 1] & ~LONG_FORM & 0xFF : 0;
   }
 }

@@ -114,22 +114,37 @@ final class NameConstraints {
     return switch (name[0]) {
       case IP -> isInNetwork(DerValue.content(name), DerValue.content(base));
       case DIRECTORY -> isInDirectory(DerValue.content(name), DerValue.content(base));
-      case DNS ->
-          isInDomain(text(name), text(base), true)
-              || (isExclusion
-                  && text(name).equalsIgnoreCase(text(base).replaceFirst("^[^.]+", "*")));
-      case URI -> isInDomain(hostOf(text(name)), text(base), !isExclusion);
       default ->
-          text(base).contains("@")
-              ? text(name).equalsIgnoreCase(text(base))
-              : isInDomain(
-                  text(name).substring(text(name).lastIndexOf('@') + 1), text(base), !isExclusion);
+          includesText(
+              name[0], isExclusion ? withoutRoot(text(base)) : text(base), text(name), isExclusion);
     };
+  }
+
+  private static boolean includesText(byte kind, String base, String name, boolean isExclusion) {
+    if (isExclusion && withoutRoot(name).equalsIgnoreCase(base)) {
+      return true;
+    }
+    return switch (kind) {
+      case DNS ->
+          isInDomain(name, base, true)
+              || (isExclusion
+                  && withoutRoot(name).equalsIgnoreCase(base.replaceFirst("^[^.]+", "*")));
+      case URI -> isInDomain(hostOf(name), base, !isExclusion);
+      default ->
+          base.contains("@")
+              ? name.equalsIgnoreCase(base)
+              : isInDomain(name.substring(name.lastIndexOf('@') + 1), base, !isExclusion);
+    };
+  }
+
+  /** With a dot at its end, a name means the same host. */
+  private static String withoutRoot(String name) {
+    return name.length() > 1 && name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
   }
 
   /** A domain that begins with a dot stands for its subdomains, and an empty one for all hosts. */
   private static boolean isInDomain(String host, String domain, boolean withSubdomains) {
-    String name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+    String name = withoutRoot(host).toLowerCase(Locale.ROOT);
     String base = domain.toLowerCase(Locale.ROOT);
     return base.isEmpty() || base.startsWith(".")
         ? name.endsWith(base)

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,16 +27,19 @@ class CertificateTableTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("long")
   void etcdsRulesAcceptWhatEtcdOrTheReleaseAcceptsWithinTheLimitsOfTheCas() throws Exception {
     assertTable(true);
   }
 
   @Test
+  @Tag("long")
   void theDefaultRulesAcceptOnlyWhatTheReleaseAcceptsWithinTheLimitsOfTheCas() throws Exception {
     assertTable(false);
   }
 
   @Test
+  @Tag("long")
   void everyPortAndEveryCallerJudgesAlikeInBothVersionsOfTls() throws Exception {
     for (Protocols protocols :
         List.of(Protocols.NEWEST, new Protocols(false, Protocols.SUITES_OF_12))) {
@@ -65,6 +69,16 @@ class CertificateTableTest {
     assertThat(ownProblem(". < for=server", true)).endsWith("usage of CN=own-1 lacks clientAuth");
     assertThat(ownProblem(". < permit=dns:a.test", true)).endsWith("CN=own-1 forbid 'localhost'");
     assertThat(ownProblem(". < . < ca=0", true)).contains("CN=own-2 allows 0 CAs below it");
+  }
+
+  @Test
+  void anExcludedDomainMayEndWithADot() throws Exception {
+    assertThat(ownProblem(". < exclude=dns:localhost.", true)).endsWith("forbid 'localhost'");
+    assertThat(ownProblem("names=dns:b.a.test < exclude=dns:a.test.", true))
+        .endsWith("forbid 'b.a.test'");
+    assertThat(ownProblem("names=dns:*.a.test. < exclude=dns:b.a.test", true))
+        .endsWith("forbid '*.a.test.'");
+    assertThat(ownProblem(". < exclude=dns:a.test.", true)).isEmpty();
   }
 
   private String ownProblem(String description, boolean asEtcd) throws Exception {
