@@ -2,6 +2,7 @@ package dev.palisade.cli.etcd;
 
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.server.Exposure;
 import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
@@ -86,7 +87,7 @@ public final class DryRun {
 
   /** Without this, a mistyped folder would look like a passed check. */
   private static String contentOf(Path data) {
-    if (Files.exists(data.resolve("log"))) {
+    if (new DataFolder(data).hasNode()) {
       return "a node of Palisade";
     }
     return Files.exists(data.resolve("member"))
@@ -107,8 +108,10 @@ public final class DryRun {
     if (initial.forcesNew()) {
       findings.attempt(new ForcedCluster(initial, folder)::preview).ifPresent(warnings::add);
     }
-    if (Stream.of("member", "log", "bootstrap/identity")
-        .map(config.data()::resolve)
+    if (Stream.of(
+            config.data().resolve("member"),
+            config.folder().log(),
+            config.data().resolve("bootstrap/identity"))
         .allMatch(Files::notExists)) {
       findings.check(initial::requireFitForEmptyFolder);
     }

@@ -8,6 +8,7 @@ import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.backup.file.BackupReport;
 import dev.palisade.kv.migration.database.EtcdDatabase;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.StateInspection;
 import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
 import dev.palisade.kv.rocks.StoredFormat;
@@ -55,7 +56,8 @@ public final class InspectCommand extends ParentCommand {
           boolean records)
       throws IOException {
     Path given = options.environment().path(name);
-    Path folder = Files.isDirectory(given.resolve("log")) ? given.resolve("log") : given;
+    Path log = new DataFolder(given).log();
+    Path folder = Files.isDirectory(log) ? log : given;
     requireFolder(folder);
     Consumer<Item> line =
         item ->

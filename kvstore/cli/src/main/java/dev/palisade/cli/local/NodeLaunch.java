@@ -1,5 +1,6 @@
 package dev.palisade.cli.local;
 
+import dev.palisade.kv.rocks.DataFolder;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ final class NodeLaunch {
 
   /** Whether a node has a log, that is, whether it has run. */
   boolean hasLog(int node) throws IOException {
-    Path log = nodeFolder(node).resolve("data").resolve("log");
+    Path log = new DataFolder(nodeFolder(node).resolve("data")).log();
     if (!Files.isDirectory(log)) {
       return false;
     }

@@ -60,7 +60,8 @@ public final class StateInspection {
    * @throws IOException if there is none, or the pointer to it is damaged
    */
   public static Path database(Path path) throws IOException {
-    Path folder = Files.isDirectory(path.resolve("state")) ? path.resolve("state") : path;
+    Path state = new DataFolder(path).state();
+    Path folder = Files.isDirectory(state) ? state : path;
     String named = new StatePointer(folder).read();
     Path database = named == null ? folder : folder.resolve(named);
     if (!Files.exists(database.resolve("CURRENT"))) {
@@ -124,7 +125,7 @@ public final class StateInspection {
       return List.of(snapshot(path));
     }
     List<Path> places =
-        List.of(path, path.resolve("snapshots"), path.resolve("state").resolve("snapshots"));
+        List.of(path, path.resolve("snapshots"), new DataFolder(path).state().resolve("snapshots"));
     List<SnapshotReport> found = new ArrayList<>();
     for (Path place : places) {
       for (String name : DurableFiles.names(place)) {

@@ -99,7 +99,7 @@ public final class NodeSupervisor {
     this.config = config;
     jobs = new Jobs(halt);
     repairer = jobs.start(REPAIR);
-    this.stateFolder = config.data().resolve("state");
+    this.stateFolder = config.folder().state();
     diagnostics = Diagnostics.of(config, jobs);
   }
 
@@ -344,7 +344,7 @@ public final class NodeSupervisor {
     pauseSeconds = Math.clamp(doubled, 1, LONGEST_PAUSE_SECONDS);
     pausedNanos = now;
     try {
-      FullDisk disk = new FullDisk(config.data().resolve("log"), config.storage().segmentBytes());
+      FullDisk disk = new FullDisk(config.folder().log(), config.storage().segmentBytes());
       fullDisk = disk;
       LOG.error(
           "the disk is full, so this node pauses; free some space, until {} has {} MiB: {}",
@@ -377,7 +377,7 @@ public final class NodeSupervisor {
     if (last != null) {
       return last;
     }
-    Path log = config.data().resolve("log");
+    Path log = config.folder().log();
     Optional<Membership> logged =
         Files.isDirectory(log) ? LoggedMembership.latest(new ReadOnlyDisk(log)) : Optional.empty();
     return logged

@@ -1,5 +1,6 @@
 package dev.palisade.kv.backup.recovery;
 
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StoredFormat;
@@ -102,7 +103,8 @@ public final class ClusterConversion {
   /** Checks the last of these nodes, by itself and against those before it. */
   private static void requireConvertible(List<StoppedNode> nodes) {
     StoppedNode node = nodes.getLast();
-    int format = StoredFormat.ofState(node.data().resolve("state")).orElse(Format2State.FORMAT);
+    int format =
+        StoredFormat.ofState(new DataFolder(node.data()).state()).orElse(Format2State.FORMAT);
     if (StateFormat.isReadable(format)) {
       throw new IllegalArgumentException(
           "%s has state format %d and needs no conversion; start its node on it"
@@ -201,7 +203,7 @@ public final class ClusterConversion {
   private void create(NewNode node, StateBuilder converted, Path place) throws IOException {
     long term = voters.stream().mapToLong(voter -> voter.end().term()).max().orElseThrow();
     try (FolderDraft folder = FolderDraft.begin(draft.path().resolve(place))) {
-      StateBuilder state = StateBuilder.in(folder.path().resolve("state"));
+      StateBuilder state = StateBuilder.in(new DataFolder(folder.path()).state());
       state.copy(converted.database());
       node.finish(state, term, folder);
     }

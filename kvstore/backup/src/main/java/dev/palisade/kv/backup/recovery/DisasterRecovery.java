@@ -1,5 +1,6 @@
 package dev.palisade.kv.backup.recovery;
 
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.log.format.LogIdentity;
@@ -41,7 +42,7 @@ public final class DisasterRecovery {
                 + " old nodes can never join it");
       }
       try (FolderDraft draft = FolderDraft.begin(target)) {
-        StateBuilder state = StateBuilder.in(draft.path().resolve("state"));
+        StateBuilder state = StateBuilder.in(new DataFolder(draft.path()).state());
         StoppedNode.Rebuilt rebuilt = old.rebuild(state, draft);
         node.finish(state, rebuilt.end().term(), draft);
         return new Recovered(

@@ -1,6 +1,7 @@
 package dev.palisade.kv.backup.recovery;
 
 import dev.palisade.kv.rocks.Condemned;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.raft.Membership;
@@ -41,7 +42,7 @@ public record FinalState(Path data, Path scratch) {
   public void into(StateBuilder empty, List<String> words, boolean allowsLoss) throws IOException {
     try (StoppedNode node = StoppedNode.open(data);
         FolderDraft draft = FolderDraft.begin(scratch)) {
-      Condemned.check(data.resolve("state"));
+      Condemned.check(new DataFolder(data).state());
       long clusterId = node.identity().clusterId();
       List<LogPosition> given =
           words.stream().map(word -> LogPosition.parse(word.strip(), clusterId)).toList();

@@ -1,6 +1,7 @@
 package dev.palisade.kv.backup.recovery;
 
 import dev.palisade.kv.backup.file.BackupFile;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
@@ -42,7 +43,7 @@ public record NewNode(
   /** Creates the node's folder with a state, and returns its summary. */
   public StateSummary restoreFrom(Source source, Path folder) throws IOException {
     try (FolderDraft draft = FolderDraft.begin(folder)) {
-      StateBuilder state = StateBuilder.in(draft.path().resolve("state"));
+      StateBuilder state = StateBuilder.in(new DataFolder(draft.path()).state());
       StateSummary found = source.fill(state);
       finish(state, 0, draft);
       return found;
@@ -57,7 +58,7 @@ public record NewNode(
   EntryId finish(StateBuilder state, long leastTerm, FolderDraft draft) throws IOException {
     EntryId applied = state.finish(membership, continuation).lastIncluded();
     beginLog(
-        draft.path().resolve("log"),
+        new DataFolder(draft.path()).log(),
         new LogIdentity(clusterId, self),
         Math.max(leastTerm, applied.term()),
         applied);

@@ -1,5 +1,6 @@
 package dev.palisade.kv.backup.recovery;
 
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksStore;
@@ -81,7 +82,7 @@ final class StoppedNode implements Closeable {
    * @throws IOException if the node is running, or its log is unreadable
    */
   static StoppedNode open(Path data) throws IOException {
-    Path log = data.resolve("log");
+    Path log = new DataFolder(data).log();
     if (!Files.isDirectory(log)) {
       throw new IllegalArgumentException(data + " is not the folder of a node: it has no log");
     }
@@ -147,16 +148,17 @@ final class StoppedNode implements Closeable {
     ByteBuffer logged = rebuilt.membership();
     return logged != null
         ? Optional.of(MembershipCodec.decode(logged))
-        : LastMembership.in(data.resolve("state"));
+        : LastMembership.in(new DataFolder(data).state());
   }
 
   /** Opening a log repairs its end, so this opens a copy. */
   private <T> T withLog(FolderDraft draft, LogUse<T> use) throws IOException {
     Path copy = Files.createDirectories(draft.path().resolve("old-log"));
     try {
-      for (String name : new ReadOnlyDisk(data.resolve("log")).list()) {
+      Path log = new DataFolder(data).log();
+      for (String name : new ReadOnlyDisk(log).list()) {
         if (name.endsWith(".log")) {
-          try (var bytes = Files.newInputStream(data.resolve("log").resolve(name))) {
+          try (var bytes = Files.newInputStream(log.resolve(name))) {
             Files.copy(bytes, copy.resolve(name)); // Writable, even if the original is not.
           }
         }
@@ -190,9 +192,10 @@ final class StoppedNode implements Closeable {
         state.drop();
       }
     }
-    int format = StoredFormat.ofState(data.resolve("state")).orElse(StateFormat.NEWEST);
+    DataFolder folder = new DataFolder(data);
+    int format = StoredFormat.ofState(folder.state()).orElse(StateFormat.NEWEST);
     if (wal.base().index() == 0 && !wal.entryIds().isEmpty() && StateFormat.isReadable(format)) {
-      return replay(state, Bounds.STANDARD, data.resolve("log"), wal);
+      return replay(state, Bounds.STANDARD, folder.log(), wal);
     }
     throw new IOException(
         "there is no usable state in "

@@ -2,6 +2,7 @@ package dev.palisade.kv.migration.folder;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.migration.log.EtcdLog;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.proto.etcd.takeover.TakeoverRecord;
 import dev.palisade.proto.etcd.takeover.TakeoverRecord.Stamp;
@@ -48,6 +49,11 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
       "This is the data folder of a Palisade node. This file keeps etcd from starting here.\n"
           + WAY_BACK;
 
+  /** Palisade's entries in the same folder. */
+  public DataFolder node() {
+    return new DataFolder(data);
+  }
+
   /** Whether etcd's data is here, or a part of it. What is unreadable counts as data. */
   public boolean hasData() throws IOException {
     return hasDatabase() || (Files.isDirectory(wal()) && !EtcdLog.filesIn(wal()).isEmpty());
@@ -67,15 +73,15 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
   public void requireUsableByNode() throws IOException {
     if (new OutdatedFiles(this).hasTraces()
         && !hasData()
-        && DurableFiles.names(data.resolve("log")).isEmpty()) {
+        && DurableFiles.names(node().log()).isEmpty()) {
       throw new TakeoverException(
           "a node has taken over etcd's data here, but its log is missing; mount its volume, or replace the node with one that has an empty folder");
     }
-    if (Files.exists(recordFile()) && Files.exists(data.resolve("log"))) {
+    if (Files.exists(recordFile()) && node().hasNode()) {
       requireNothingNewer();
     } else if (hasData()
-        && DurableFiles.names(data.resolve("log")).isEmpty()
-        && (isBarred() || DurableFiles.names(data.resolve("state")).isEmpty())) {
+        && DurableFiles.names(node().log()).isEmpty()
+        && (isBarred() || DurableFiles.names(node().state()).isEmpty())) {
       throw new TakeoverException(
           "it holds data of etcd in 'member', and a node does not start empty beside that; take the data over with 'palisade etcd' and etcd's flags, or name another folder");
     }

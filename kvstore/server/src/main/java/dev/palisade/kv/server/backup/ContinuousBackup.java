@@ -95,7 +95,7 @@ public final class ContinuousBackup {
   public ContinuousBackup(
       Jobs jobs, ServerConfig config, BackupSettings settings, KvStateMachine state)
       throws IOException {
-    Path log = config.data().resolve("log");
+    Path log = config.folder().log();
     boolean hasRun = !Files.isDirectory(log) || RosterFile.exists(new ReadOnlyDisk(log));
     found = ReplicaPast.Found.in(state, hasRun);
     this.config = config;

@@ -4,6 +4,7 @@ import dev.palisade.kv.backup.recovery.DisasterRecovery;
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.log.EtcdLog;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -143,7 +144,7 @@ public final class ForcedCluster {
 
   /** Empty if the flag acts. */
   private Optional<String> whyIdle() throws IOException {
-    if (!files.isDecided() && !Files.exists(data.resolve("log"))) {
+    if (!files.isDecided() && !new DataFolder(data).hasNode()) {
       requireNoPeersOfEtcd();
       return Optional.of("the folder holds no other members to drop");
     }
@@ -182,8 +183,9 @@ public final class ForcedCluster {
 
   /** The log lacks them after a snapshot from the leader, and the state does in a young cluster. */
   private Membership membersKnownTo(Identity old) throws IOException {
-    return LoggedMembership.latest(new ReadOnlyDisk(data.resolve("log")))
-        .or(() -> LastMembership.in(data.resolve("state")))
+    DataFolder folder = new DataFolder(data);
+    return LoggedMembership.latest(new ReadOnlyDisk(folder.log()))
+        .or(() -> LastMembership.in(folder.state()))
         .orElse(old.initial());
   }
 

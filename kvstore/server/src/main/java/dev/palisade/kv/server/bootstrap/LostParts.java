@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.bootstrap;
 
 import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.runtime.ReadOnlyDisk;
 import java.io.IOException;
@@ -19,7 +20,8 @@ public final class LostParts {
    */
   public static void requireNone(EtcdFolder etcd, InitialCluster initial) throws IOException {
     Path data = etcd.data();
-    if (Files.exists(data.resolve("bootstrap/draft/log")) || new RecoveryFolder(data).isDecided()) {
+    if (new DataFolder(data.resolve("bootstrap/draft")).hasNode()
+        || new RecoveryFolder(data).isDecided()) {
       return; // The start first settles what a killed process has left.
     }
     boolean hadNode = Files.exists(data.resolve("bootstrap/identity")) || etcd.wasReserved();
@@ -28,7 +30,7 @@ public final class LostParts {
     }
     requireLog(data);
     // The peers of a node that joins know whether it has run.
-    if (!initial.isExisting() && !Files.exists(data.resolve("log")) && !etcd.hasData()) {
+    if (!initial.isExisting() && !etcd.node().hasNode() && !etcd.hasData()) {
       throw new BootstrapException(
           "a member has run here, but its 'log' and 'state' are missing, so it would serve an empty store. %s, and empty the whole data folder%s"
               .formatted(
@@ -39,12 +41,13 @@ public final class LostParts {
 
   /** A folder with neither a log nor a state passes. */
   static void requireLog(Path data) throws IOException {
-    Path log = data.resolve("log");
-    if (!Files.exists(log) && Files.exists(data.resolve("state"))) {
+    DataFolder folder = new DataFolder(data);
+    Path log = folder.log();
+    if (!folder.hasNode() && folder.hasState()) {
       throw new BootstrapException(
           "it has a state, but its log is missing. " + InitialCluster.AFTER_REFUSAL);
     }
-    if (Files.exists(log) && RosterFile.isLogLost(new ReadOnlyDisk(log))) {
+    if (folder.hasNode() && RosterFile.isLogLost(new ReadOnlyDisk(log))) {
       throw new BootstrapException(
           "it belongs to a member, but the files of its log are missing. "
               + InitialCluster.AFTER_REFUSAL);

@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.bootstrap;
 
 import dev.palisade.kv.backup.recovery.NewNode;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.raft.EntryId;
@@ -47,27 +48,25 @@ public final class NodeFolder implements AutoCloseable {
   private static final int MOST_FILE_BYTES = 2 << 20;
 
   private final Path data;
-  private final Path log;
-  private final Path state;
+  private final DataFolder node;
   private final Path vote;
   private final Path identity;
-  private final Path draft;
+  private final DataFolder draft;
   private final FileDisk lock;
 
   /** Creates the folder if it is missing. */
   public NodeFolder(Path data) throws IOException {
     this.data = data;
-    log = data.resolve("log");
-    state = data.resolve("state");
+    node = new DataFolder(data);
     Path own = data.resolve("bootstrap");
     vote = own.resolve("vote");
     identity = own.resolve("identity");
-    draft = own.resolve("draft");
+    draft = new DataFolder(own.resolve("draft"));
     lock = FileDisk.open(own);
   }
 
   public boolean hasNode() {
-    return Files.exists(log);
+    return node.hasNode();
   }
 
   /** Removes what a bootstrap has left, whether it has finished or was killed. */
@@ -76,14 +75,14 @@ public final class NodeFolder implements AutoCloseable {
       requireOwnLog();
       DurableFiles.sync(data);
       Files.deleteIfExists(vote);
-    } else if (Files.exists(draft.resolve("log"))) {
-      DurableFiles.delete(state);
+    } else if (draft.hasNode()) {
+      DurableFiles.delete(node.state());
       DurableFiles.sync(data);
       Files.deleteIfExists(identity);
       DurableFiles.sync(data.resolve("bootstrap"));
     }
     LostParts.requireLog(data);
-    DurableFiles.delete(draft);
+    DurableFiles.delete(draft.path());
     DurableFiles.sync(data.resolve("bootstrap"));
   }
 
@@ -94,7 +93,7 @@ public final class NodeFolder implements AutoCloseable {
 
   /** The same without the lock, so the node may be running. */
   static Identity identityIn(Path data) throws IOException {
-    Path log = data.resolve("log");
+    Path log = new DataFolder(data).log();
     Path identity = data.resolve("bootstrap/identity");
     LogIdentity logged = LogInspection.identityOf(new ReadOnlyDisk(log));
     byte[] bytes = read(identity);
@@ -118,8 +117,9 @@ public final class NodeFolder implements AutoCloseable {
   }
 
   private static Optional<Membership> membersIn(Path data) throws IOException {
-    return LoggedMembership.recorded(new ReadOnlyDisk(data.resolve("log")))
-        .or(() -> LastMembership.in(data.resolve("state")));
+    DataFolder folder = new DataFolder(data);
+    return LoggedMembership.recorded(new ReadOnlyDisk(folder.log()))
+        .or(() -> LastMembership.in(folder.state()));
   }
 
   @Override
@@ -146,29 +146,29 @@ public final class NodeFolder implements AutoCloseable {
 
   /** A place to build a state, which {@link #tidy} removes. */
   Path scratch() {
-    return draft.resolve("built");
+    return draft.path().resolve("built");
   }
 
   /** Takes a finished state from elsewhere in the data folder. */
   void draftState(Path built) throws IOException {
-    DurableFiles.createFolder(draft);
-    DurableFiles.rename(built, draft.resolve("state"));
+    DurableFiles.createFolder(draft.path());
+    DurableFiles.rename(built, draft.state());
   }
 
   /** Makes this the folder of an empty node. */
   void install(Identity found) throws IOException {
-    Path newLog = draft.resolve("log");
+    Path newLog = draft.log();
     try (FileDisk disk = FileDisk.open(newLog)) {
       RosterFile.prepare(disk);
     }
     write(identity, BootstrapCodec.bytesOf(found));
-    Files.move(newLog, log, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(newLog, node.log(), StandardCopyOption.ATOMIC_MOVE);
     tidy();
   }
 
   /** Makes this the folder of a node with the {@link #draftState}, which ends at this entry. */
   void install(Identity found, EntryId applied, long random) throws IOException {
-    Path newLog = draft.resolve("log");
+    Path newLog = draft.log();
     NewNode.beginLog(
         newLog, new LogIdentity(found.clusterId(), found.self()), applied.term(), applied);
     try (FileDisk disk = FileDisk.open(newLog)) {
@@ -177,16 +177,17 @@ public final class NodeFolder implements AutoCloseable {
       RosterFile.open(disk).write(new RosterFile.Content(own, null));
     }
     write(identity, BootstrapCodec.bytesOf(found));
-    Files.move(draft.resolve("state"), state, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(draft.state(), node.state(), StandardCopyOption.ATOMIC_MOVE);
     DurableFiles.sync(data);
-    Files.move(newLog, log, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(newLog, node.log(), StandardCopyOption.ATOMIC_MOVE);
     tidy();
   }
 
   /** Some operators let etcd write its messages to this name. */
   private void requireOwnLog() throws IOException {
+    Path log = node.log();
     if (!Files.exists(identity)
-        && !Files.exists(state)
+        && !node.hasState()
         && (!Files.isDirectory(log) || LogInspection.identityOf(new ReadOnlyDisk(log)) == null)) {
       throw new BootstrapException(
           "its entry 'log' is not the log of a node, and a node needs that name; move it out of the folder");

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.bootstrap;
 
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The entries of a data folder that a {@link ForcedCluster} uses. A change needs the lock of the
@@ -63,11 +65,11 @@ record RecoveryFolder(Path data) {
 
   /** The {@link #draft} must be complete. */
   void decide() throws IOException {
-    move("log", data, work());
+    move(new DataFolder(data).log(), work());
   }
 
   boolean isDecided() {
-    return exists(work().resolve("log"));
+    return exists(new DataFolder(work()).log());
   }
 
   /** Completes a recovery that is decided, and drops any other. It can be killed at any point. */
@@ -77,12 +79,13 @@ record RecoveryFolder(Path data) {
       return;
     }
     markUsed();
-    if (exists(draft().resolve("state"))) {
-      move("state", data, work());
-      move("identity", data.resolve("bootstrap"), work().resolve("bootstrap"));
-      move("state", draft(), data);
+    DataFolder recovered = new DataFolder(draft());
+    if (exists(recovered.state())) {
+      move(new DataFolder(data).state(), work());
+      move(data.resolve("bootstrap/identity"), work().resolve("bootstrap"));
+      move(recovered.state(), data);
     }
-    move("log", draft(), data);
+    move(recovered.log(), data);
     DurableFiles.delete(draft());
     DurableFiles.rename(work(), kept());
     DurableFiles.sync(data.resolve("bootstrap"));
@@ -92,11 +95,11 @@ record RecoveryFolder(Path data) {
     return data.resolve("bootstrap/recovery");
   }
 
-  private static void move(String name, Path from, Path to) throws IOException {
-    if (exists(from.resolve(name))) {
-      DurableFiles.createFolder(to);
-      DurableFiles.rename(from.resolve(name), to.resolve(name));
-      DurableFiles.sync(from);
+  private static void move(Path entry, Path into) throws IOException {
+    if (exists(entry)) {
+      DurableFiles.createFolder(into);
+      DurableFiles.rename(entry, into.resolve(entry.getFileName()));
+      DurableFiles.sync(Objects.requireNonNull(entry.toAbsolutePath().getParent()));
     }
   }
 

@@ -1,8 +1,12 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.server.config.GivenSettings.Given;
 import dev.palisade.kv.server.config.SettingType.Text;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -61,7 +65,7 @@ record GivenPaths(String home) {
     String literal = given.literal().trim();
     String meant = expanded(given.value().trim());
     if (!meant.equals(literal) && new File(literal).isDirectory() && !literal.isEmpty()) {
-      if (key == ConfigKey.DATA && !meant.isEmpty() && new File(meant, "log").isDirectory()) {
+      if (key == ConfigKey.DATA && !meant.isEmpty() && hasLog(meant)) {
         throw wrong(
             key,
             given,
@@ -93,5 +97,13 @@ record GivenPaths(String home) {
   private static IllegalArgumentException wrong(ConfigKey key, Given given, String why) {
     return new InvalidSettingException(
         key, why, "%s '%s' (%s) %s".formatted(key.key(), given.literal(), given.source(), why));
+  }
+
+  private static boolean hasLog(String folder) {
+    try {
+      return Files.isDirectory(new DataFolder(Path.of(folder)).log());
+    } catch (InvalidPathException noFolder) {
+      return false;
+    }
   }
 }

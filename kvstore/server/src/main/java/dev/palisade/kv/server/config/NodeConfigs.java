@@ -28,7 +28,7 @@ public final class NodeConfigs {
             PeerScheme.of(config.own().address())),
         config.cluster().initialMembership(),
         new NodeConfig.Log(
-            config.data().resolve("log"),
+            config.folder().log(),
             config.storage().segmentBytes(),
             config.storage().whenLogIsEmpty()),
         config.failures().compareEveryNanos(),

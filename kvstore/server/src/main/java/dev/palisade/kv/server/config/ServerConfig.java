@@ -3,6 +3,7 @@ package dev.palisade.kv.server.config;
 import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.server.config.GivenSettings.Given;
 import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.server.memory.MemoryPlan;
@@ -255,6 +256,10 @@ public record ServerConfig(
 
   public Path data() {
     return storage.data();
+  }
+
+  public DataFolder folder() {
+    return new DataFolder(data());
   }
 
   /** Whether the native API has TLS at this node's address among the members, and so at theirs. */

@@ -61,8 +61,7 @@ public final class Preflight {
               .formatted(existing));
     }
     try {
-      if (Files.exists(folder.data().resolve("log"))
-          && (folder.isBarred() || Files.exists(folder.data().resolve("state")))) {
+      if (folder.node().hasNode() && (folder.isBarred() || folder.node().hasState())) {
         folder.requireUsableByNode();
       } else if (folder.hasData()) {
         checkNames();
@@ -104,8 +103,7 @@ public final class Preflight {
   }
 
   private void checkNames() {
-    Stream.of("log", "state")
-        .map(folder.data()::resolve)
+    Stream.of(folder.node().log(), folder.node().state())
         .filter(each -> Files.exists(each) && !folder.isBarred())
         .forEach(
             each ->
