@@ -307,12 +307,13 @@ final class Calls {
     protected void timedOut(String why, @Nullable Error last) {
       fail(
           new TimedOutException(
-              request.what()
-                  + ": no answer within "
-                  + timeoutOf(request).toMillis()
-                  + " ms; nothing was applied"
-                  + (why.isEmpty() ? "" : " (" + why + ")"),
-              causeOf(last)));
+                  request.what()
+                      + ": no answer within "
+                      + timeoutOf(request).toMillis()
+                      + " ms; nothing was applied"
+                      + (why.isEmpty() ? "" : " (" + why + ")"),
+                  causeOf(last))
+              .atWrongPort(hasMetWrongPort()));
     }
 
     @Override

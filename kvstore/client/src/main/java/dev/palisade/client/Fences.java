@@ -1,5 +1,6 @@
 package dev.palisade.client;
 
+import dev.palisade.proto.internal.OlderNodes;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ListFencesResponse;
 import dev.palisade.proto.kv.Protection;
@@ -190,8 +191,7 @@ public final class Fences {
     try {
       return calls.await(FenceRequests.protectByLockRevision(prefix, lockKey));
     } catch (InvalidRequestException e) {
-      // An older node sees a request with neither a lock nor a fence.
-      throw String.valueOf(e.getMessage()).contains("fence name is empty")
+      throw OlderNodes.lacksLockRevisions(String.valueOf(e.getMessage()))
           ? Refusals.unknownToNode("protect")
           : e;
     }

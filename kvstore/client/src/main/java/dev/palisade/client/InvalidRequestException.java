@@ -4,7 +4,15 @@ package dev.palisade.client;
 public final class InvalidRequestException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
-  InvalidRequestException(String message) {
+  private final boolean isFutureRevision;
+
+  InvalidRequestException(String message, boolean isFutureRevision) {
     super(message);
+    this.isFutureRevision = isFutureRevision;
+  }
+
+  /** Whether a read names a revision that is higher than the newest. */
+  public boolean isFutureRevision() {
+    return isFutureRevision;
   }
 }

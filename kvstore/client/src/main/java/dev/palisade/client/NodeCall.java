@@ -98,7 +98,7 @@ final class NodeCall {
     }
     String hint = WrongPort.suspected(status, hasTls);
     if (hint != null) {
-      return new NodeFailedException(what, hint, failure);
+      return new NodeFailedException(what, hint, failure).atWrongPort(true);
     }
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED -> timedOut("no answer in time");

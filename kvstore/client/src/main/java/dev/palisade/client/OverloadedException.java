@@ -11,19 +11,22 @@ public final class OverloadedException extends RefusedException {
 
   private final long retryAfterMillis;
   private final boolean inClient;
+  private final boolean isDiskFull;
 
-  private OverloadedException(String message, long retryAfterMillis, boolean inClient) {
+  private OverloadedException(
+      String message, long retryAfterMillis, boolean inClient, boolean isDiskFull) {
     super(message);
     this.retryAfterMillis = retryAfterMillis;
     this.inClient = inClient;
+    this.isDiskFull = isDiskFull;
   }
 
-  static OverloadedException atServer(String message, long retryAfterMillis) {
-    return new OverloadedException(message, retryAfterMillis, false);
+  static OverloadedException atServer(String message, long retryAfterMillis, boolean isDiskFull) {
+    return new OverloadedException(message, retryAfterMillis, false, isDiskFull);
   }
 
   static OverloadedException inClient(String message) {
-    return new OverloadedException(message, 0, true);
+    return new OverloadedException(message, 0, true, false);
   }
 
   /** How long to wait before another attempt; zero if {@link #inClient()}. */
@@ -34,5 +37,10 @@ public final class OverloadedException extends RefusedException {
   /** Whether the client's own limits were reached, so that the call was never sent. */
   public boolean inClient() {
     return inClient;
+  }
+
+  /** Whether the cluster lacks space, and not time. It still takes reads and deletions. */
+  public boolean isDiskFull() {
+    return isDiskFull;
   }
 }

@@ -14,6 +14,8 @@ public abstract sealed class PalisadeException extends RuntimeException
     permits RefusedException, UnknownOutcomeException {
   private static final long serialVersionUID = 1L;
 
+  private boolean isWrongPort;
+
   PalisadeException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
@@ -21,6 +23,19 @@ public abstract sealed class PalisadeException extends RuntimeException
   /** Does nothing: the stack of the client's own thread says nothing about the caller. */
   @Override
   public synchronized Throwable fillInStackTrace() {
+    return this;
+  }
+
+  /**
+   * Whether an endpoint does not seem to be a node's client port, or has TLS on only one side, and
+   * no node has answered. The message says which.
+   */
+  public final boolean isWrongPort() {
+    return isWrongPort || (getCause() instanceof PalisadeException cause && cause.isWrongPort());
+  }
+
+  final PalisadeException atWrongPort(boolean isWrong) {
+    isWrongPort = isWrong;
     return this;
   }
 

@@ -1,20 +1,13 @@
 package dev.palisade.client;
 
 import dev.palisade.client.engine.Platform;
+import dev.palisade.proto.internal.OlderNodes;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FencedDetail;
-import java.util.regex.Pattern;
+import dev.palisade.proto.kv.InvalidReason;
 
 /** Converts errors from the wire format to exceptions. */
 final class Refusals {
-  /**
-   * What released servers say of a request or a step that they do not know. This client sends no
-   * empty one.
-   */
-  private static final Pattern UNKNOWN_TO_NODE =
-      Pattern.compile(
-          "operation \\d+ is empty|an operation of the transaction is empty|unknown compare target");
-
   private Refusals() {}
 
   static RefusedException refused(String what, Error error) {
@@ -34,9 +27,10 @@ final class Refusals {
             error.getUnguarded().getFence(),
             Bytes.of(error.getUnguarded().getLockKey()));
       case INVALID:
-        return UNKNOWN_TO_NODE.matcher(error.getMessage()).lookingAt()
+        return OlderNodes.lacksAPart(error)
             ? unknownToNode(what)
-            : new InvalidRequestException(message);
+            : new InvalidRequestException(
+                message, error.getReason() == InvalidReason.FUTURE_REVISION);
       case TOO_LARGE:
         return new TooLargeException(
             message,
@@ -44,7 +38,8 @@ final class Refusals {
             error.getTooLarge().getActual(),
             error.getTooLarge().getLimit());
       case OVERLOADED:
-        return OverloadedException.atServer(message, error.getOverloaded().getRetryAfterMillis());
+        return OverloadedException.atServer(
+            message, error.getOverloaded().getRetryAfterMillis(), OlderNodes.isDiskFull(error));
       case COMPACTED:
         return new CompactedException(message, error.getCompacted().getCompactedRevision());
       case SESSION_EXPIRED:
@@ -79,7 +74,8 @@ final class Refusals {
   static InvalidRequestException unknownToNode(String what) {
     return new InvalidRequestException(
         what
-            + ": the node runs an older version, which does not know a part of this request; upgrade all nodes");
+            + ": the node runs an older version, which does not know a part of this request; upgrade all nodes",
+        false);
   }
 
   /** A lock that did not become free in time. */

@@ -7,8 +7,8 @@ import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.LockHandle;
+import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.client.RefusedException;
 import dev.palisade.client.Role;
 import dev.palisade.client.Roles;
 import dev.palisade.client.WriteOptions;
@@ -117,8 +117,8 @@ final class Chores {
     try {
       loader.put(Bytes.of(PREFIX + "bulk/" + number), Bytes.wrap(value));
       return true;
-    } catch (RefusedException e) {
-      if (String.valueOf(e.getMessage()).contains("no room for new data")) {
+    } catch (OverloadedException e) {
+      if (e.isDiskFull()) {
         return false;
       }
       throw e;

@@ -1,6 +1,7 @@
 package dev.palisade.harness.palisade;
 
 import dev.palisade.client.Bytes;
+import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.RefusedException;
@@ -47,7 +48,7 @@ final class FullDiskClient implements Client {
       return Completion.ok(operation.value());
     } catch (RefusedException e) {
       String why = String.valueOf(e.getMessage());
-      if (!why.contains("no room for new data")) {
+      if (!(e instanceof OverloadedException overloaded && overloaded.isDiskFull())) {
         return Completion.fail(operation.value(), why);
       }
       refusedSince = OptionalLong.of(refusedSince.orElse(System.nanoTime()));

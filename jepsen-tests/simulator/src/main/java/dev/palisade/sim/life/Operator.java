@@ -157,7 +157,7 @@ public final class Operator {
             return;
           }
           loader.vanish();
-          if (ending.error().getMessage().contains("no room for new data")) {
+          if (ending.error().getOverloaded().getDiskFull()) {
             life.tally().count(Tally.Limit.DISK);
           }
           if (rng.chance(0.5)) {

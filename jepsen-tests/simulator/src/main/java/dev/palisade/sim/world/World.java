@@ -298,7 +298,7 @@ public final class World {
                     configurations.done(target);
                     counts.membershipChanged();
                   }
-                  case REFUSED -> configurations.refused(target);
+                  case REFUSED, LEARNER_BEHIND, NO_MAJORITY -> configurations.refused(target);
                   case UNKNOWN -> {}
                 }
                 ended.accept(outcome);

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Export, import, rewind and the move from etcd, with a real node. */
 @Timeout(300)
+@Tag("long")
 class TransferIT {
   @TempDir static Path folder;
   private static ProcessCluster temporary;
@@ -114,6 +115,31 @@ class TransferIT {
     assertThat(content("b")).isEmpty();
     assertThat(ok(run("import", "b.jsonl"))).isEqualTo("wrote 6 keys\n");
     assertThat(content("b")).isEqualTo(before);
+  }
+
+  @Test
+  void aUserThatMayOnlyWriteImportsItsOwnKeysAndNoOthers(@TempDir Path home) throws IOException {
+    Run.Place place = Run.in(home).patient();
+    Files.writeString(home.resolve("password"), "secret");
+    Files.writeString(home.resolve("login"), "loader:secret");
+    Files.writeString(home.resolve("own.jsonl"), lines("own/", 2));
+    Files.writeString(home.resolve("other.jsonl"), lines("other/", 2));
+    ok(place.palisade("cluster", "up", "--nodes=1", "--secure"));
+    try {
+      ok(place.palisade("auth", "add", "admin", "--roles=root"));
+      ok(place.palisade("auth", "role", "loader", "write keys=own/*", "read keys=other/*"));
+      ok(place.palisade("auth", "add", "loader", "--roles=loader", "--password-file=password"));
+      ok(place.palisade("auth", "enable"));
+
+      Run own = place.palisade("import", "own.jsonl", "--overwrite", "--dry-run", "--login=login");
+      Run other = place.palisade("import", "other.jsonl", "--overwrite", "--login=login");
+
+      assertThat(ok(own)).isEqualTo("would write 2 keys\n");
+      assertThat(own.err()).contains("protected prefixes were not checked beforehand");
+      assertThat(other.err()).contains("may not write");
+    } finally {
+      place.palisade("cluster", "down", "--wipe");
+    }
   }
 
   @Test

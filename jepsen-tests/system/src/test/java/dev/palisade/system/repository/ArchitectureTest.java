@@ -79,6 +79,7 @@ class ArchitectureTest {
   private static final String CLI = "dev.palisade.cli..";
   private static final String PROTO_RAFT = "dev.palisade.proto.raft";
   private static final String PROTO_KV = "dev.palisade.proto.kv";
+  private static final String OLDER_NODES = "dev.palisade.proto.internal";
   private static final String PROTO_FORWARD = "dev.palisade.proto.forward";
   private static final String PROTO_ETCD = "dev.palisade.proto.etcd..";
 
@@ -219,6 +220,7 @@ class ArchitectureTest {
           STATE,
           EDGE,
           PROTO_KV,
+          OLDER_NODES,
           PROTO_FORWARD,
           PROTO_ETCD);
 
@@ -363,7 +365,9 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.micrometer..", "io.prometheus..");
 
-  @ArchTest static final ArchRule clientImportsProtoAndTls = room(CLIENT, PROTO_KV, TLS);
+  @ArchTest
+  static final ArchRule clientImportsProtoAndTls = room(CLIENT, PROTO_KV, OLDER_NODES, TLS);
+
   @ArchTest static final ArchRule theClientsEngineImportsProtoAlone = room(ENGINE, PROTO_KV);
 
   @ArchTest

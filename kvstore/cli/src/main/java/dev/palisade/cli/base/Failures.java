@@ -115,14 +115,8 @@ public final class Failures {
     };
   }
 
-  /** Whether this message of the client blames a port, and names no node that told its term. */
-  public static boolean isWrongPort(String message) {
-    return message.contains("this port ") && !message.contains(" in term ");
-  }
-
   private static CommandFailed noQuorum(PalisadeException thrown, String outcome) {
-    String reason =
-        isWrongPort(String.valueOf(thrown.getMessage())) ? "cannot connect: " : "no quorum: ";
+    String reason = thrown.isWrongPort() ? "cannot connect: " : "no quorum: ";
     return new CommandFailed(
         ExitCode.NO_QUORUM,
         (outcome.equals("unknown") ? "outcome unknown: " : reason) + thrown.getMessage(),

@@ -1,9 +1,10 @@
 package dev.palisade.cli.nodes;
 
-import dev.palisade.cli.base.Failures;
+import dev.palisade.client.AccessDeniedException;
 import dev.palisade.client.NodeFailedException;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import dev.palisade.client.TimedOutException;
 import dev.palisade.kv.health.ClusterStatus;
 import java.time.Duration;
@@ -18,13 +19,27 @@ import java.util.stream.Stream;
  *
  * @param endpoint where it was asked
  * @param status its answer; empty if there was none
- * @param problem why there was no answer; otherwise empty
+ * @param problem why there was no answer, for people; otherwise empty
+ * @param cause the same for decisions
  */
-public record NodeView(String endpoint, Optional<NodeStatus> status, String problem) {
+public record NodeView(String endpoint, Optional<NodeStatus> status, String problem, Cause cause) {
+  /** Why a node gave no answer. */
+  public enum Cause {
+    /** It answered, or none of the others applies. */
+    OTHER,
+    LATE,
+    WRONG_PORT,
+    NEEDS_LOGIN
+  }
+
   public static final String LOG_IN =
       "a node that refuses you may be healthy; give --login a file with NAME:PASSWORD or a token";
 
   private static final String LATE = "no answer";
+
+  public NodeView(String endpoint, Optional<NodeStatus> status, String problem) {
+    this(endpoint, status, problem, Cause.OTHER);
+  }
 
   /** Asks all these nodes at the same time, and waits for each up to the timeout of a call. */
   public static List<NodeView> ask(PalisadeClient client, List<String> endpoints) {
@@ -42,7 +57,7 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
                 endpoint ->
                     ask(client, endpoint)
                         .completeOnTimeout(
-                            new NodeView(endpoint, Optional.empty(), LATE),
+                            new NodeView(endpoint, Optional.empty(), LATE, Cause.LATE),
                             patience.toMillis(),
                             TimeUnit.MILLISECONDS))
             .toList();
@@ -55,7 +70,7 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
         statuses(views).map(NodeStatus::message).toList(),
         views.stream()
             .filter(view -> view.status().isEmpty())
-            .map(view -> new ClusterStatus.Unanswered(view.endpoint(), view.problem().equals(LATE)))
+            .map(view -> new ClusterStatus.Unanswered(view.endpoint(), view.cause == Cause.LATE))
             .toList());
   }
 
@@ -82,7 +97,16 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
 
   /** The view of a node that could not be asked. */
   public static NodeView failed(String endpoint, Throwable failure) {
-    return new NodeView(endpoint, Optional.empty(), problem(failure));
+    return new NodeView(endpoint, Optional.empty(), problem(failure), causeOf(failure));
+  }
+
+  private static Cause causeOf(Throwable failure) {
+    return switch (failure) {
+      case TimedOutException _ -> Cause.LATE;
+      case AccessDeniedException denied when !denied.isKnown() -> Cause.NEEDS_LOGIN;
+      case PalisadeException failed when failed.isWrongPort() -> Cause.WRONG_PORT;
+      default -> Cause.OTHER;
+    };
   }
 
   private static String problem(Throwable failure) {
@@ -115,7 +139,7 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
 
   /** The error to show if the port of every endpoint seems to be wrong. */
   public static Optional<String> wrongPorts(List<NodeView> views) {
-    if (!views.stream().allMatch(view -> Failures.isWrongPort(view.problem()))) {
+    if (!views.stream().allMatch(view -> view.cause == Cause.WRONG_PORT)) {
       return Optional.empty();
     }
     return views.stream()
@@ -155,7 +179,7 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
 
   /** Whether a node has refused the caller as unknown. */
   public static boolean needLogin(List<NodeView> views) {
-    return views.stream().anyMatch(view -> view.problem.contains("UNAUTHENTICATED"));
+    return views.stream().anyMatch(view -> view.cause == Cause.NEEDS_LOGIN);
   }
 
   private long term() {

@@ -184,12 +184,24 @@ final class Preflight {
       case InvalidRequestException e when refusesOnlyTheRead(e) ->
           CompletableFuture.completedFuture(true);
       case InvalidRequestException _ -> probeRights(changes);
-      case AccessDeniedException e when String.valueOf(e.getMessage()).contains("may not read") ->
-          probeRights(changes);
+      case AccessDeniedException e when e.isKnown() ->
+          mayRead(changes.getFirst().key())
+              .thenCompose(may -> may ? CompletableFuture.failedFuture(e) : probeRights(changes));
       case OverloadedException e when e.retryAfter().compareTo(WAIT_WHEN_FULL) >= 0 ->
           CompletableFuture.failedFuture(Failures.of(e));
       default -> CompletableFuture.failedFuture(refusal);
     };
+  }
+
+  /** The probe's own read may be what the caller lacks the right for. */
+  private CompletableFuture<Boolean> mayRead(Bytes key) {
+    return client
+        .rangeAsync(RangeQuery.over(KeyRange.key(key)).countOnly())
+        .handle(
+            (_, failure) ->
+                failure == null
+                    || !(Objects.requireNonNullElse(failure.getCause(), failure)
+                        instanceof AccessDeniedException));
   }
 
   /** A caller needs the rights for both branches, and without conditions the second never runs. */
@@ -205,7 +217,6 @@ final class Preflight {
   }
 
   private static boolean refusesOnlyTheRead(RefusedException refusal) {
-    return refusal instanceof InvalidRequestException
-        && String.valueOf(refusal.getMessage()).contains("revision " + NEVER);
+    return refusal instanceof InvalidRequestException invalid && invalid.isFutureRevision();
   }
 }

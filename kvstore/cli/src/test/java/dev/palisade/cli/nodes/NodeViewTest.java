@@ -16,7 +16,9 @@ class NodeViewTest {
   void nodesThatAskForALoginAreNotCalledDown() {
     List<NodeView> views =
         Stream.of("a:1", "b:1", "c:1")
-            .map(each -> new NodeView(each, Optional.empty(), "UNAUTHENTICATED: who are you"))
+            .map(
+                each ->
+                    new NodeView(each, Optional.empty(), "who are you", NodeView.Cause.NEEDS_LOGIN))
             .toList();
 
     assertThat(NodeView.problem(views).orElseThrow())

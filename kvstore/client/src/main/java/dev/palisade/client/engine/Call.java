@@ -61,6 +61,9 @@ public abstract class Call {
   /** Whether the leader takes steps for it that its session does not record. */
   boolean worksInSteps;
 
+  /** When it timed out, no node had answered the search for the leader, and a port seemed wrong. */
+  boolean metWrongPort;
+
   /** Why the latest attempt failed. */
   @Nullable Error lastError;
 
@@ -154,6 +157,11 @@ public abstract class Call {
 
   /** The client was closed before the call was sent. */
   protected abstract void closed();
+
+  /** Whether a wrong port seems to be the reason of {@link #timedOut}. */
+  protected final boolean hasMetWrongPort() {
+    return metWrongPort;
+  }
 
   /** When the call ends at the latest, a value of {@link Timers#nanoTime}. */
   public final long deadlineNanos() {

@@ -403,6 +403,7 @@ public final class ClientEngine {
           link == null ? "the deadline passed" : "no answer from " + link.endpoint + " in time",
           call.lastError);
     } else {
+      call.metWrongPort = tracker.blamesAPort();
       call.timedOut(tracker.describeProblem(), call.lastError);
     }
   }

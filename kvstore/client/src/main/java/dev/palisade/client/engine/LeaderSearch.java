@@ -29,6 +29,8 @@ final class LeaderSearch {
   private final Set<String> askedPatiently = new LinkedHashSet<>();
   private final Map<String, Long> claims = new LinkedHashMap<>();
   private final Map<String, String> said = new LinkedHashMap<>();
+  private final Set<String> answering = new LinkedHashSet<>();
+  private final Set<String> wrongPorts = new LinkedHashSet<>();
   private final Rejections rejections = new Rejections();
   private long doubtedTerm;
   private boolean doubtIsOver;
@@ -79,6 +81,11 @@ final class LeaderSearch {
             .collect(Collectors.joining(", ", ": ", ""));
   }
 
+  /** Whether, by their last answers, an endpoint seems to be a wrong port and none is a node. */
+  boolean blamesAPort() {
+    return !wrongPorts.isEmpty() && answering.isEmpty();
+  }
+
   void cancel() {
     over = true;
   }
@@ -105,6 +112,12 @@ final class LeaderSearch {
               askPatiently(endpoint);
             }
             askAgain();
+          }
+
+          @Override
+          public void wrongPort(String hint) {
+            failed(hint);
+            wrongPorts.add(endpoint);
           }
 
           @Override
@@ -155,6 +168,8 @@ final class LeaderSearch {
     tracker.members().named(KnownMembers.endpoints(status));
     tracker.circuits().tried(endpoint);
     rejections.accepted(endpoint);
+    answering.add(endpoint);
+    wrongPorts.remove(endpoint);
     said.put(endpoint, "is " + status.getRole() + " in term " + status.getTerm());
     if (status.getRole().equals("leader")) {
       claims.put(endpoint, status.getTerm());
@@ -169,6 +184,8 @@ final class LeaderSearch {
   private void onSilence(String endpoint, String reason) {
     if (!over) {
       claims.remove(endpoint);
+      answering.remove(endpoint);
+      wrongPorts.remove(endpoint);
       tracker.circuits().failed(endpoint);
       said.put(endpoint, "does not answer (" + reason + ")");
     }

@@ -93,6 +93,10 @@ final class LeaderTracker {
     return current != null && !current.open ? "connecting to " + current.endpoint : "";
   }
 
+  boolean blamesAPort() {
+    return search != null && search.blamesAPort();
+  }
+
   /** Calls are waiting: makes sure that a link is being opened or a search is running. */
   void connect() {
     if (current != null || search != null) {

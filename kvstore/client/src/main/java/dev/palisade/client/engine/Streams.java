@@ -24,6 +24,11 @@ public interface Streams {
      */
     void failed(String reason);
 
+    /** The endpoint does not seem to be a client port, or only one side has TLS. */
+    default void wrongPort(String hint) {
+      failed(hint);
+    }
+
     /** TLS or the roles keep this client from the node. */
     default void rejected(String reason) {
       failed(reason);

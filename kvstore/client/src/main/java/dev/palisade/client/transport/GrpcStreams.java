@@ -62,11 +62,13 @@ final class GrpcStreams implements Streams {
             }
             Status status = Status.fromThrowable(failure);
             String rejection = channels.rejectionIn(status, Status.trailersFromThrowable(failure));
-            if (rejection == null) {
-              String hint = WrongPort.suspected(status, channels.areEncrypted());
-              listener.failed(hint == null ? StatusText.of(status) : hint);
-            } else {
+            String hint = WrongPort.suspected(status, channels.areEncrypted());
+            if (rejection != null) {
               listener.rejected(rejection);
+            } else if (hint != null) {
+              listener.wrongPort(hint);
+            } else {
+              listener.failed(StatusText.of(status));
             }
           });
     }

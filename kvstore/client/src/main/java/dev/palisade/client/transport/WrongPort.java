@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes the failures that come from a wrong port, or from TLS on only one side. They change
  * only the message: the client keeps trying, because a port may be right after a restart.
- *
- * <p>Every hint begins with "this port", by which the command recognizes it.
  */
 public final class WrongPort {
   /** Every release has these calls. The second form is that of etcd itself. */

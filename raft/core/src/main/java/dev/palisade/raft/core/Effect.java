@@ -125,10 +125,18 @@ public sealed interface Effect {
   enum Outcome {
     /** The requested configuration is committed. */
     DONE,
-    /** Not begun. */
+    /** Not begun, for another reason than the next two. */
     REFUSED,
+    /** Not begun, because a new voter has not caught up. */
+    LEARNER_BEHIND,
+    /** Not begun, because too few of the present or of the new voters answer and keep up. */
+    NO_MAJORITY,
     /** Begun, but leadership was lost: another leader may complete it. */
-    UNKNOWN
+    UNKNOWN;
+
+    public boolean isRefusal() {
+      return this != DONE && this != UNKNOWN;
+    }
   }
 
   /** Why the replica refused a proposal or a read. */

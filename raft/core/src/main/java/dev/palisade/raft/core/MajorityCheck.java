@@ -27,9 +27,10 @@ final class MajorityCheck {
   }
 
   /** Why the change would leave the cluster without a majority; null if it would not. */
-  @Nullable String refusal(Membership current, Membership target) {
+  Effect.@Nullable MembershipEnded refusal(Membership current, Membership target) {
     String before = refusal("present", current.voters());
-    return before == null ? refusal("new", target.voters()) : before;
+    String why = before == null ? refusal("new", target.voters()) : before;
+    return why == null ? null : new Effect.MembershipEnded(Effect.Outcome.NO_MAJORITY, why);
   }
 
   private @Nullable String refusal(String which, List<NodeId> voters) {

@@ -37,9 +37,13 @@ final class MembershipChanges {
       long firstIndexOfTerm,
       @Nullable LeadershipTransfer transfer) {
     Membership current = state.membership();
-    String refusal = refusal(request, firstIndexOfTerm, transfer);
+    String obstacle = obstacle(request, firstIndexOfTerm, transfer);
+    Effect.MembershipEnded refusal =
+        obstacle == null
+            ? refusalOfVoters(request)
+            : new Effect.MembershipEnded(Effect.Outcome.REFUSED, obstacle);
     if (refusal != null) {
-      state.emit(new Effect.MembershipEnded(Effect.Outcome.REFUSED, refusal));
+      state.emit(refusal);
       return null;
     }
     Membership next = request.target().after(current);
@@ -112,7 +116,7 @@ final class MembershipChanges {
     peers.values().removeIf(Peer::isGivenUp);
   }
 
-  private @Nullable String refusal(
+  private @Nullable String obstacle(
       Event.MembershipRequested request,
       long firstIndexOfTerm,
       @Nullable LeadershipTransfer transfer) {
@@ -136,9 +140,15 @@ final class MembershipChanges {
           + current
           + "; check it and try again";
     }
+    return null;
+  }
+
+  private Effect.@Nullable MembershipEnded refusalOfVoters(Event.MembershipRequested request) {
+    Membership current = state.membership();
+    Membership target = request.target();
     boolean isCautious = request.caution() == Event.Caution.WAIT_FOR_MAJORITIES;
     for (NodeId voter : target.voters()) {
-      String lag = current.voters().contains(voter) ? null : lagOf(voter, isCautious);
+      var lag = current.voters().contains(voter) ? null : lagOf(voter, isCautious);
       if (lag != null) {
         return lag;
       }
@@ -153,10 +163,12 @@ final class MembershipChanges {
    * Why this learner cannot become a voter yet: a new voter that is far behind could block all
    * commits for a long time.
    */
-  private @Nullable String lagOf(NodeId node, boolean isCautious) {
+  private Effect.@Nullable MembershipEnded lagOf(NodeId node, boolean isCautious) {
     Peer peer = peers.get(node);
     if (peer == null || !state.membership().learners().contains(node)) {
-      return node + " is not a learner: add it as one first, and promote it when it has caught up";
+      return new Effect.MembershipEnded(
+          Effect.Outcome.REFUSED,
+          node + " is not a learner: add it as one first, and promote it when it has caught up");
     }
     if (!isCautious) {
       return null;
@@ -164,7 +176,9 @@ final class MembershipChanges {
     LogIndex log = state.log();
     long entries = log.lastIndex() - peer.match();
     if (peer.progress() instanceof Progress.Snapshotting) {
-      return node + " is " + entries + " entries behind and waits for a snapshot";
+      return new Effect.MembershipEnded(
+          Effect.Outcome.LEARNER_BEHIND,
+          node + " is " + entries + " entries behind and waits for a snapshot");
     }
     long bytes = log.storedBytesUpTo(log.lastIndex());
     bytes -= log.storedBytesUpTo(Math.max(peer.match(), log.baseIndex()));
@@ -173,7 +187,9 @@ final class MembershipChanges {
     if (isNear && peer.progress() instanceof Progress.Replicate && peer.isInContact()) {
       return null;
     }
-    return "%s is %d entries (%d bytes) behind; a new voter must answer the leader and be at most %d entries and %d bytes behind"
-        .formatted(node, entries, bytes, limits.appendEntries(), limits.appendBytes());
+    return new Effect.MembershipEnded(
+        Effect.Outcome.LEARNER_BEHIND,
+        "%s is %d entries (%d bytes) behind; a new voter must answer the leader and be at most %d entries and %d bytes behind"
+            .formatted(node, entries, bytes, limits.appendEntries(), limits.appendBytes()));
   }
 }

@@ -65,7 +65,7 @@ final class EffectText {
       case Effect.TransferEnded(var done, var detail) ->
           "transfer " + (done ? "done" : "failed") + ": " + detail;
       case Effect.MembershipEnded(var outcome, var detail) ->
-          "change " + outcome.name().toLowerCase(Locale.ROOT) + ": " + detail;
+          "change " + of(outcome) + ": " + detail;
       case Effect.MembershipChanged(var index, var membership) ->
           "config " + of(membership) + " at " + index;
       case Effect.FlagsChanged(var flags) -> "flags " + flags;
@@ -132,5 +132,10 @@ final class EffectText {
 
   private static String of(HardState hardState) {
     return "term=" + hardState.term() + " vote=" + hardState.vote();
+  }
+
+  private static String of(Effect.Outcome outcome) {
+    String words = outcome.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return outcome.isRefusal() && outcome != Effect.Outcome.REFUSED ? "refused, " + words : words;
   }
 }

@@ -6,6 +6,7 @@ import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits.Breach;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.proto.kv.ChangeRefusedDetail;
 import dev.palisade.proto.kv.ClockSkewDetail;
 import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Error;
@@ -263,8 +264,10 @@ public final class WireErrors {
   }
 
   /** The leader refused a membership change. */
-  public static Error changeRefused(String why) {
-    return refused(ErrorCode.CHANGE_REFUSED, "the membership was not changed: " + why).build();
+  public static Error changeRefused(ChangeRefusedDetail.Reason reason, String why) {
+    return refused(ErrorCode.CHANGE_REFUSED, "the membership was not changed: " + why)
+        .setChangeRefused(ChangeRefusedDetail.newBuilder().setReason(reason))
+        .build();
   }
 
   /** The outcome of a membership change is unknown. */

@@ -6,7 +6,9 @@ import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
+import dev.palisade.proto.internal.OlderNodes;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
+import dev.palisade.proto.kv.ChangeRefusedDetail.Reason;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
@@ -120,14 +122,14 @@ final class LeaderAction<R> {
   private void failed(OperatorRequest.Builder request, Error error) {
     boolean isRefused =
         error.getCode() == ErrorCode.CHANGE_REFUSED || error.getCode() == ErrorCode.NOT_LEADER;
+    Reason reason = OlderNodes.reasonOf(error);
     if (!isRefused || error.getOutcome() == Error.Outcome.UNKNOWN) {
       call.fail(EtcdErrors.of(error));
-    } else if (request.getChange().getPromoteCount() > 0
-        && error.getMessage().contains(" behind")) {
+    } else if (request.getChange().getPromoteCount() > 0 && reason == Reason.LEARNER_BEHIND) {
       refuse(
           Status.FAILED_PRECONDITION,
           "can only promote a learner member which is in sync with leader");
-    } else if (error.getMessage().contains("a majority is")
+    } else if (reason == Reason.NO_MAJORITY
         && replica.membership().profileOf(replica.self()) != null) {
       // Other members keep the text that names the missing voters.
       retry(EtcdErrors.known(Status.UNAVAILABLE, "unhealthy cluster"));

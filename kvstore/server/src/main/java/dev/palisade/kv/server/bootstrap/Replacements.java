@@ -112,7 +112,7 @@ final class Replacements {
   private synchronized void ended(Succession.Plan plan, Effect.Outcome outcome) {
     boolean isDone = outcome == Effect.Outcome.DONE;
     succession.ended(plan, isDone);
-    if (outcome == Effect.Outcome.REFUSED) {
+    if (outcome.isRefusal()) {
       return; // It is planned again.
     }
     LOG.warn(

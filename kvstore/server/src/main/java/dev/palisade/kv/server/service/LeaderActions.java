@@ -11,6 +11,7 @@ import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
+import dev.palisade.proto.kv.ChangeRefusedDetail.Reason;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
@@ -97,7 +98,7 @@ public record LeaderActions(
       then.accept(invalid(String.valueOf(invalid.getMessage())));
       return;
     } catch (IllegalArgumentException impossible) {
-      then.accept(of(WireErrors.changeRefused(String.valueOf(impossible.getMessage()))));
+      then.accept(refused(Reason.OTHER, String.valueOf(impossible.getMessage())));
       return;
     }
     BiConsumer<Effect.Outcome, String> ended =
@@ -105,7 +106,9 @@ public record LeaderActions(
             then.accept(
                 switch (outcome) {
                   case DONE -> changed();
-                  case REFUSED -> of(WireErrors.changeRefused(detail));
+                  case REFUSED -> refused(Reason.OTHER, detail);
+                  case LEARNER_BEHIND -> refused(Reason.LEARNER_BEHIND, detail);
+                  case NO_MAJORITY -> refused(Reason.NO_MAJORITY, detail);
                   case UNKNOWN -> of(WireErrors.changeUnknown(detail));
                 });
     if (eviction == null) {
@@ -113,6 +116,10 @@ public record LeaderActions(
     } else {
       evictions.decide(change, eviction, ended);
     }
+  }
+
+  private static OperatorAnswer refused(Reason reason, String why) {
+    return of(WireErrors.changeRefused(reason, why));
   }
 
   private OperatorAnswer changed() {

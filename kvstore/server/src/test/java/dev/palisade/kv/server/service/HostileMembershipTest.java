@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.palisade.kv.server.ServerCluster;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
+import dev.palisade.proto.kv.ChangeRefusedDetail;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.StateHashRequest;
 import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.runtime.LoopbackPorts;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +80,31 @@ class HostileMembershipTest {
         change().addAdd(member(4, "kv4:1", "kv4:2")).addAdd(member(5, "kv4:2", "kv4:3"));
     assertThat(refusal(twins)).isEqualTo(ErrorCode.CHANGE_REFUSED);
     assertServing();
+  }
+
+  @Test
+  void aRefusedChangeGivesItsReasonAsAValue() throws IOException {
+    cluster
+        .node(cluster.leader())
+        .changeMembership(
+            change()
+                .addAdd(
+                    member(
+                        8,
+                        "127.0.0.1:" + LoopbackPorts.next(),
+                        "127.0.0.1:" + LoopbackPorts.next()))
+                .build());
+    try {
+      Throwable thrown =
+          catchThrowable(
+              () ->
+                  cluster.node(cluster.leader()).changeMembership(change().addPromote(8).build()));
+
+      assertThat(errorOf(thrown).getChangeRefused().getReason())
+          .isEqualTo(ChangeRefusedDetail.Reason.LEARNER_BEHIND);
+    } finally {
+      cluster.node(cluster.leader()).changeMembership(change().addRemove(8).build());
+    }
   }
 
   @ParameterizedTest
