@@ -35,6 +35,8 @@ import java.util.stream.Stream;
 record JavaApi(Map<String, Signatures> artifacts) {
   private static final String SUFFIX = ".jar.gz";
 
+  private static final String GENERATED = "dev.palisade.proto.";
+
   /** The major version of a class file is this much larger than the version of its Java. */
   private static final int CLASS_FILE_OFFSET = 44;
 
@@ -95,6 +97,23 @@ record JavaApi(Map<String, Signatures> artifacts) {
       }
     }
     return breaks;
+  }
+
+  /**
+   * The hand-written types that this version offers and an earlier one did not. The {@code .proto}
+   * files decide about the generated ones, and the shaded jar also holds those of other projects.
+   */
+  SortedSet<String> typesAddedSince(JavaApi earlier) {
+    SortedSet<String> added = offeredTypes();
+    added.removeAll(earlier.offeredTypes());
+    added.removeIf(type -> !type.startsWith("dev.palisade.") || type.startsWith(GENERATED));
+    return added;
+  }
+
+  private SortedSet<String> offeredTypes() {
+    return artifacts.values().stream()
+        .flatMap(Signatures::offered)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private List<String> classPath(Path folder) throws IOException {

@@ -50,6 +50,17 @@ class ProgramsIT {
     assertBreaksNothing(release, "java", earlier.breaksIn(libraries, scratch));
   }
 
+  @Test
+  void everyNewPublicTypeIsMeantToBePromised() throws IOException {
+    Path list = RELEASED.resolveSibling("unreleased/public-types.txt");
+    JavaApi newest = JavaApi.read(programs(numberedReleases().getLast()).resolve("java"));
+
+    assertThat(libraries.typesAddedSince(newest))
+        .as("new public types; list each in %s, or move it to an internal package", list)
+        .containsExactlyInAnyOrderElementsOf(
+            Files.readAllLines(list).stream().filter(line -> !line.startsWith("#")).toList());
+  }
+
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("records")
   void everyRecordedFactStillHolds(String release, String file) throws IOException {

@@ -147,13 +147,22 @@ final class Signatures {
   boolean offers(String type) {
     return find(type)
         .filter(model -> model.flags().has(AccessFlag.PUBLIC))
-        .filter(model -> !INTERNAL_PACKAGES.contains(model.thisClass().asSymbol().packageName()))
+        .filter(model -> !isInternal(model.thisClass().asSymbol().packageName()))
         .filter(
             model ->
                 nesting(model).stream()
                     .flatMap(nested -> nested.outerClass().stream())
                     .allMatch(outer -> offers(outer.asInternalName())))
         .isPresent();
+  }
+
+  /** The binary names of all types that it {@link #offers}. */
+  Stream<String> offered() {
+    return classes.keySet().stream().filter(this::offers).map(type -> type.replace('/', '.'));
+  }
+
+  private static boolean isInternal(String packageName) {
+    return INTERNAL_PACKAGES.contains(packageName) || packageName.endsWith(".internal");
   }
 
   /** Public types inherit members from supertypes that are not public, so these stay too. */
