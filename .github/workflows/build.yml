@@ -1,4 +1,4 @@
-# Runs the two commands of the README on a new checkout.
+# Runs the two commands of the README on a new checkout, and then the long tier.
 name: build
 
 on:
@@ -15,7 +15,8 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  build:
+  # With only a JDK, as a new user has.
+  readme:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -30,9 +31,32 @@ jobs:
       - run: ./scripts/palisade demo
       - run: ./mvnw verify
       - name: Keep the reports of the tests
-        if: failure()
+        if: failure() || cancelled()
         uses: actions/upload-artifact@v6
         with:
-          name: test-reports
+          name: readme-reports
+          path: '**/target/*-reports/'
+          retention-days: 14
+
+  # With etcd and the other tools. A skipped test of a guarantee fails it.
+  both-tiers:
+    runs-on: ubuntu-24.04
+    # The tests unpack Debian's packages. Partitions and small disks need the privileges, and killed
+    # nodes need a process that reaps them.
+    container:
+      image: buildpack-deps:bookworm-scm
+      options: --init --privileged
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - run: ./mvnw verify -Pboth -Dtests.skipNoGuarantee
+      - name: Keep the reports of the tests
+        if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: both-tiers-reports
           path: '**/target/*-reports/'
           retention-days: 14
