@@ -91,6 +91,8 @@
     <jvm.flags.processes>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining ${jvm.pages}</jvm.flags.processes>
     <!-- The profile full gives the random tests more seeds. -->
     <tests.sizes/>
+    <!-- Whether a skipped test of a guarantee fails a build of all modules. -->
+    <tests.skipNoGuarantee>false</tests.skipNoGuarantee>
     <!-- "check" refuses unformatted sources, "write" formats them: scripts/format. -->
     <format.mode>check</format.mode>
     <format.skip>false</format.skip>
@@ -834,7 +836,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- A build leaves out slow tests, and the others end before the optimizing compiler pays off.
+    <!-- A build runs the short tier, whose tests end before the optimizing compiler pays off.
          What you select with -Dtest, such as a benchmark, always runs, with the JVM's defaults. -->
     <profile>
       <id>short-lived</id>
@@ -845,7 +847,7 @@
       </activation>
       <properties>
         <jvm.flags.tests>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</jvm.flags.tests>
-        <excludedGroups>slow</excludedGroups>
+        <excludedGroups>long,slow</excludedGroups>
       </properties>
     </profile>
     <!-- In a virtual machine, a young JVM saves about a tenth of its time with huge pages. -->
@@ -871,6 +873,22 @@
       </activation>
       <properties>
         <maven.test.failure.ignore>true</maven.test.failure.ignore>
+      </properties>
+    </profile>
+    <!-- The long tier alone, after a build that has run the short one. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <excludedGroups>slow</excludedGroups>
+        <format.skip>true</format.skip>
+      </properties>
+    </profile>
+    <!-- Both tiers. -->
+    <profile>
+      <id>both</id>
+      <properties>
+        <excludedGroups>slow</excludedGroups>
       </properties>
     </profile>
     <!-- Also the longer runs of each guarantee, and the tests of tools; see CONTRIBUTING.md. -->

@@ -155,6 +155,7 @@
                   <arguments>
                     <argument>${project.basedir}/../..</argument>
                     <argument>${maven.build.timestamp}</argument>
+                    <argument>${tests.skipNoGuarantee}</argument>
                   </arguments>
                 </configuration>
               </execution>

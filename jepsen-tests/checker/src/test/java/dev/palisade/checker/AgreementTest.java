@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dpalisade.agreement.histories} sets how many, over all models; {@code -Dpalisade.agreement.seed}
  * the first seed.
  */
+@Tag("long")
 class AgreementTest {
   private static final int HISTORIES = Integer.getInteger("palisade.agreement.histories", 15_000);
   private static final long SEED = Long.getLong("palisade.agreement.seed", 1);

@@ -16,12 +16,14 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Histories with known verdicts from other projects. {@code -Dpalisade.corpora} names their folder,
  * {@code -Dpalisade.corpora.seconds} the time for each.
  */
+@Tag("long")
 class CorporaTest {
   private static final int SECONDS = Integer.getInteger("palisade.corpora.seconds", 20);
 

@@ -22,6 +22,7 @@ import dev.palisade.checker.model.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -123,6 +124,7 @@ class LinearizabilityTest {
   @EnumSource(
       value = Algorithm.class,
       names = {"AUTO", "FRONTIER", "WGL", "COMPETITION"})
+  @Tag("long")
   void aSearchOutOfMemoryIsUndecided(Algorithm algorithm) {
     Verdict verdict =
         Linearizability.of(new ElementSet())

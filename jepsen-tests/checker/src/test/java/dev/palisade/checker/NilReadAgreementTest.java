@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -124,6 +125,7 @@ class NilReadAgreementTest {
 
   @ParameterizedTest
   @MethodSource("subjects")
+  @Tag("long")
   void bothMeaningsOfNilAgreeWithBruteForce(Subject subject) {
     int violations = 0;
     int differing = 0;

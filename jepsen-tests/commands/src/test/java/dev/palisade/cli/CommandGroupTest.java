@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -29,6 +30,7 @@ class CommandGroupTest {
   }
 
   @Test
+  @Tag("long")
   void theManualPageHasTheSameGroups() throws IOException {
     Run.in(folder).palisade("manual", "man");
     assertThat(Files.readString(folder.resolve("man/palisade.1")))

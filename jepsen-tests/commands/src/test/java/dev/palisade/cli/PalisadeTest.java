@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class PalisadeTest {
   }
 
   @Test
+  @Tag("long")
   void everyCommandHasAManualPageWithItsOptions() throws IOException {
     assertEquals(ExitCode.OK, Run.in(folder).palisade("manual", "man").exitCode());
     assertTrue(Files.readString(folder.resolve("man/palisade.1")).contains(".SH COMMANDS"));
@@ -173,6 +175,7 @@ class PalisadeTest {
   }
 
   @Test
+  @Tag("long")
   void helpFitsTheTerminal() {
     Run.Place place = Run.in(folder).with("COLUMNS", "64");
     CommandLine root = Palisade.commandLine(new GlobalOptions(CommandEnvironment.ofThisProcess()));

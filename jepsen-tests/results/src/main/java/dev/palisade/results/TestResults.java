@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -29,28 +30,49 @@ public final class TestResults {
           "^\\S+Exception(: |$)|Assumption failed(: |$)"
               + "|assumption is not (true|false)$|^.* is @Disabled$");
 
+  private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+(?:Test|IT)\\.\\w+)`");
+
+  private final Set<String> required;
   private final List<String> failures = new ArrayList<>();
   private final Map<String, Set<String>> skippedByReason = new TreeMap<>();
   private final Set<String> complaints = new TreeSet<>();
   private int passed;
   private int skipped;
 
-  private TestResults() {}
+  private TestResults(Set<String> required) {
+    this.required = required;
+  }
 
   /**
-   * Arguments: the top folder, and the instant at which the build began.
+   * Arguments: the top folder, the instant at which the build began, and whether a skipped test of
+   * a guarantee is a failure.
    *
    * @throws IllegalStateException if a test has failed; Maven ends with its message
    */
   public static void main(String[] arguments) throws IOException {
-    TestResults results = read(Path.of(arguments[0]), Instant.parse(arguments[1]));
+    Path root = Path.of(arguments[0]);
+    Set<String> required = Boolean.parseBoolean(arguments[2]) ? testsOfGuarantees(root) : Set.of();
+    TestResults results = read(root, Instant.parse(arguments[1]), required);
     results.summary().forEach(System.out::println);
     results.requireNoFailure();
   }
 
-  /** Older reports are those of earlier builds, and do not count. */
-  static TestResults read(Path root, Instant began) throws IOException {
-    TestResults results = new TestResults();
+  /** Each as {@code Class.method}. */
+  static Set<String> testsOfGuarantees(Path root) throws IOException {
+    return NAMED_TEST
+        .matcher(Files.readString(root.resolve("docs/reference/guarantees.md")))
+        .results()
+        .map(found -> found.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Older reports are those of earlier builds, and do not count.
+   *
+   * @param required the tests that must not be skipped
+   */
+  static TestResults read(Path root, Instant began, Set<String> required) throws IOException {
+    TestResults results = new TestResults(required);
     for (Element each : named("module", parse(root.resolve("pom.xml")))) {
       String module = each.getTextContent();
       for (String folder : List.of("target/surefire-reports", "target/failsafe-reports")) {
@@ -109,12 +131,22 @@ public final class TestResults {
       passed++;
     } else if (reasonToSkip(skips.getFirst()).isEmpty()) {
       addFailure(name, "skipped without a reason; give its assumption or annotation one", file);
+    } else if (isRequired(type, test.getAttribute("name"))) {
+      addFailure(
+          name, "tests a guarantee, but was skipped: " + reasonToSkip(skips.getFirst()), file);
     } else {
       skipped++;
       skippedByReason
           .computeIfAbsent(reasonToSkip(skips.getFirst()), _ -> new TreeSet<>())
           .add(type);
     }
+  }
+
+  /** A name may end with parameters, and is empty if the whole class was skipped. */
+  private boolean isRequired(String type, String name) {
+    return name.isEmpty()
+        ? required.stream().anyMatch(each -> each.startsWith(type + "."))
+        : required.contains(type + "." + name.replaceFirst("\\W.*", ""));
   }
 
   private void addFailure(String test, String message, Path report) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -22,14 +23,22 @@ class LintIT {
 
   @TempDir private Path module = Path.of("");
 
+  static Stream<Sources> mainSources() throws IOException {
+    return all("main");
+  }
+
+  static Stream<Sources> testSources() throws IOException {
+    return all("test");
+  }
+
   /** Leaves out the modules of profiles, which an ordinary build does not compile. */
-  static Stream<Sources> all() throws IOException {
+  private static Stream<Sources> all(String kind) throws IOException {
     String pom = Files.readString(ROOT.resolve("pom.xml"));
     return MODULE
         .matcher(pom.substring(0, pom.indexOf("</modules>")))
         .results()
         .map(found -> ROOT.resolve(found.group(1)))
-        .flatMap(module -> Stream.of(new Sources(module, "main"), new Sources(module, "test")))
+        .map(module -> new Sources(module, kind))
         .filter(sources -> Files.exists(sources.folder()));
   }
 
@@ -37,9 +46,17 @@ class LintIT {
    * One at a time: the checkers share a static map without a lock, in which they can spin for ever.
    */
   @ParameterizedTest
-  @MethodSource("all")
+  @MethodSource("mainSources")
   @Execution(ExecutionMode.SAME_THREAD)
   void theSourcesHaveNoError(Sources sources) throws IOException {
+    assertThat(sources.errors()).isEmpty();
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("testSources")
+  @Execution(ExecutionMode.SAME_THREAD)
+  void theTestsHaveNoError(Sources sources) throws IOException {
     assertThat(sources.errors()).isEmpty();
   }
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,25 @@ class TestResultsTest {
     assertThatThrownBy(this::judge).hasMessageContaining("OneTest.holds: skipped without a reason");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"holds", "holds(Language)[2]", ""})
+  void aSkippedTestOfAGuaranteeFailsABuildThatAsksForThat(String name) throws IOException {
+    write("docs/reference/guarantees.md", "| It holds. | `OneIT.holds`, `TwoIT.other` |");
+    write(
+        "a/target/failsafe-reports/TEST-OneIT.xml",
+        ("<testsuite><testcase classname='x.OneIT' name='%s'><skipped message='no etcd'/>"
+                + "</testcase></testsuite>")
+            .formatted(name));
+    report("a/target/failsafe-reports", "TwoIT", "<skipped message='no browser'/>");
+    judge();
+
+    TestResults strict = TestResults.read(root, BEGAN, TestResults.testsOfGuarantees(root));
+
+    assertThatThrownBy(strict::requireNoFailure)
+        .hasMessageContaining("OneIT." + name + ": tests a guarantee, but was skipped: no etcd")
+        .hasMessageNotContaining("TwoIT");
+  }
+
   @Test
   void aReportThatIsCutShortFailsTheBuild() throws IOException {
     write("a/target/surefire-reports/TEST-OneTest.xml", "<testsuite><testcase");
@@ -69,7 +89,7 @@ class TestResultsTest {
 
     judge();
 
-    assertThat(TestResults.read(root, BEGAN).summary())
+    assertThat(TestResults.read(root, BEGAN, Set.of()).summary())
         .containsExactly(
             "Skipped in SixIT, TwoIT: no etcd", "Tests: 1 passed, 0 failed, 2 skipped");
   }
@@ -78,7 +98,7 @@ class TestResultsTest {
   void aClassThatRanNoTestIsNamed() throws IOException {
     write("a/target/surefire-reports/TEST-OneTest.xml", "<testsuite name='OneTest' tests='0'/>");
 
-    assertThat(TestResults.read(root, BEGAN).summary().getFirst())
+    assertThat(TestResults.read(root, BEGAN, Set.of()).summary().getFirst())
         .startsWith("No test ran in OneTest: ");
   }
 
@@ -88,12 +108,12 @@ class TestResultsTest {
         "a/target/surefire-reports/TEST-OneTest.xml",
         "<testsuite name='OneTest' tests='0'><testcase classname='OneTest$Inner'/></testsuite>");
 
-    assertThat(TestResults.read(root, BEGAN).summary())
+    assertThat(TestResults.read(root, BEGAN, Set.of()).summary())
         .containsExactly("Tests: 1 passed, 0 failed, 0 skipped");
   }
 
   private void judge() throws IOException {
-    TestResults.read(root, BEGAN).requireNoFailure();
+    TestResults.read(root, BEGAN, Set.of()).requireNoFailure();
   }
 
   private Path report(String folder, String type, String outcome) throws IOException {

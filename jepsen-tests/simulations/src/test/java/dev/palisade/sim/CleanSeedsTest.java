@@ -25,6 +25,7 @@ class CleanSeedsTest {
       Pins.parse("pace-millis=0,max-election-timeout-millis=0,keep-revisions=0,detectors=0");
 
   @Test
+  @Tag("long")
   void nothingBreaksUnderEverything() {
     Runs.assertCleanAndCovered(
         Profile.EVERYTHING,
@@ -59,10 +60,24 @@ class CleanSeedsTest {
         "ZONES",
         "ENDURANCE",
         "STORM",
-        "ORDINARY_LIFE"
+        "ORDINARY_LIFE",
+        "APPLICATIONS",
+        "SPARES",
+        "ROLLBACK",
+        "LOST_DISKS"
       })
   void nothingBreaksUnderOneKindOfFault(Profile profile) {
+    assertCleanInAFewRuns(profile);
+  }
 
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource(names = {"APPLICATIONS", "SPARES", "ROLLBACK", "LOST_DISKS"})
+  void nothingBreaksUnderFaultsThatNeedMoreRuns(Profile profile) {
+    assertCleanInAFewRuns(profile);
+  }
+
+  private static void assertCleanInAFewRuns(Profile profile) {
     Runs.assertCleanAndCovered(
         profile,
         SEEDS / 20,
@@ -92,6 +107,7 @@ class CleanSeedsTest {
 
   /** The first seed has roles and a restore; the next ones have all faults. */
   @Test
+  @Tag("long")
   void nothingBreaksWhileClientsStayOnOneNode() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.FORWARDING);
     campaign.run(9, 10 + SEEDS / 20, JOBS, () -> false);
@@ -103,6 +119,7 @@ class CleanSeedsTest {
    * In this run a follower loses uncommitted entries, and only its own client writes afterwards.
    */
   @Test
+  @Tag("long")
   void aRepairedFollowerForwardsInAnIdleCluster() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.FORWARDING, UNPACED_AND_FIXED);
     campaign.run(1_285, 1_286, 1, () -> false);
@@ -111,12 +128,14 @@ class CleanSeedsTest {
 
   /** Such a run is long, because a new leader does not hand over for a minute. */
   @Test
+  @Tag("long")
   void nothingBreaksWhileNodesFailPartially() {
     assertCleanInLongRuns(Profile.GRAY);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"STARVED", "ZONES"})
+  @Tag("long")
   void aSlowClusterSurvivesFaultsAndIsCalmWithoutThem(Profile profile) {
     assertCleanInLongRuns(profile);
   }
@@ -136,6 +155,7 @@ class CleanSeedsTest {
 
   /** In this run a message is retransmitted for longer than a connection waits for a ping. */
   @Test
+  @Tag("long")
   void aClientReplacesAConnectionThatIsStuck() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.EVERYTHING, UNPACED_AND_FIXED);
     campaign.run(2_281, 2_282, 1, () -> false);
@@ -148,11 +168,13 @@ class CleanSeedsTest {
   }
 
   @Test
+  @Tag("long")
   void soMayTheClockOfAMachineThatWasSuspended() {
     assertClean(Simulation.run(Scenario.of(770_109_685, Profile.EVERYTHING, Pins.NONE), null));
   }
 
   @Test
+  @Tag("long")
   void aVerdictCountsOnlyWhenABatchGetsAsFarAsIt() {
     assertClean(Simulation.run(Scenario.of(770_102_376, Profile.EVERYTHING, Pins.NONE), null));
   }
@@ -164,6 +186,7 @@ class CleanSeedsTest {
 
   /** With the faults of a short run, in place of an hour. */
   @Test
+  @Tag("long")
   void nothingBreaksWithManyLeases() {
     Scenario scenario = Scenario.of(2, Profile.ENDURANCE, Pins.NONE);
     RunReport run = Simulation.run(scenario, Plan.of(2, Profile.HOLDERS), null);
@@ -178,6 +201,7 @@ class CleanSeedsTest {
   }
 
   @Test
+  @Tag("long")
   void nothingBreaksInAStorm() {
     assertClean(Simulation.run(2, Profile.STORM, null));
   }

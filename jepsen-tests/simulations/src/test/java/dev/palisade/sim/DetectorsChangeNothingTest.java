@@ -14,6 +14,7 @@ import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ class DetectorsChangeNothingTest {
   private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 1);
 
   @Test
+  @Tag("long")
   void aRunHasTheSameEventsWithAndWithoutDetectors() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       World without = run(seed, "detectors=0");

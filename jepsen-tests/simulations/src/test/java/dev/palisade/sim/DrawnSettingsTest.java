@@ -8,6 +8,7 @@ import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Setting;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class DrawnSettingsTest {
         "keep-revisions=0",
         "detectors=0"
       })
+  @Tag("long")
   void aSettingReachesTheNodes(String pin) {
     assertThat(traceHash("defaults," + pin)).isNotEqualTo(traceHash("defaults"));
   }

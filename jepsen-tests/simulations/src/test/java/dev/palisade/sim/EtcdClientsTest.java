@@ -3,6 +3,7 @@ package dev.palisade.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.fault.Profile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of etcd's API, beside native ones. */
@@ -32,6 +33,7 @@ class EtcdClientsTest {
   }
 
   @Test
+  @Tag("long")
   void aSeedGivesTheSameRunWithAndWithoutATrace() {
     long seed = Runs.seedsOf(Profile.ETCD_OPERATIONS).findFirst().orElseThrow();
     assertThat(Simulation.run(seed, Profile.ETCD_OPERATIONS, _ -> {}))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.mutant.Mutant;
 import dev.palisade.sim.world.Pins;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,6 +59,7 @@ class LastingProgressTest {
 
   /** A listener must change nothing, also while time passes within a turn of the applier. */
   @Test
+  @Tag("long")
   void aRunWithHeavyCallsRepeats() {
     Scenario scenario = scenarioOf("compaction-overtakes-a-watcher");
     assertThat(Simulation.run(scenario, _ -> {})).isEqualTo(Runs.of(scenario));

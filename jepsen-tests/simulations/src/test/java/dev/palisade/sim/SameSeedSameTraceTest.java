@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class SameSeedSameTraceTest {
   private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 2);
 

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class KeptInputsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void everyExampleIsAccepted(Target target) throws IOException {
     assertThat(target.decoder().examples()).isNotEmpty();
     for (byte[] example : target.decoder().examples()) {
@@ -37,6 +39,7 @@ class KeptInputsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void noKeptInputBreaksAPromise(Target target) throws IOException {
     for (byte[] input : Corpus.allOf(target)) {
       assertThatCode(() -> accepts(target, input)).doesNotThrowAnyException();
@@ -45,6 +48,7 @@ class KeptInputsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void noChangedInputBreaksAPromise(Target target) throws IOException {
     List<byte[]> inputs = new ArrayList<>(target.decoder().examples());
     inputs.addAll(Corpus.allOf(target));

@@ -48,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class AnotherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aTokenIsRefusedWhereTheSameNumberIsLive() throws IOException {
     FenceToken old = client.fences().grant("job", "old");
     node.replaceBy("second");
@@ -105,6 +107,7 @@ class AnotherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void revisionsEndAndWhatIsReadAgainWorks() throws Exception {
     long old = client.put("a", "old").revision();
     client.put("b", "old");
@@ -139,6 +142,7 @@ class AnotherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aLeaseIsLostAndLeavesTheOneWithItsIdAlone() throws Exception {
     Lease old = client.leases().grant(TTL);
     CompletableFuture<LossReason> loss = new CompletableFuture<>();
@@ -159,6 +163,7 @@ class AnotherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aLeaderIsToldAndIsElectedAgainWithALowerToken() throws Exception {
     List<Object> heard = new CopyOnWriteArrayList<>();
     Leadership candidate =
@@ -178,6 +183,7 @@ class AnotherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aRestoreKeepsOnlyTheRevisionsAndLeasesOfItsBackup() throws Exception {
     long inBackup = client.put("a", "before").revision();
     Lease lease = client.leases().grant(TTL);

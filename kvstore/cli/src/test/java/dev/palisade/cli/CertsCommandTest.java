@@ -7,6 +7,7 @@ import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class CertsCommandTest {
   }
 
   @Test
+  @Tag("long")
   void whatCannotBeDoneSaysWhy() {
     assertRefused(ExitCode.ERROR, "create one with 'palisade certs init'", "node", "1", "db1");
     assertThat(palisade("certs", "init").exitCode()).isZero();

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class NodeSupervisorTest {
   private List<String> endpoints = List.of();
 
   @Test
+  @Tag("long")
   void theOnlyVoterOfAClusterThatShrankKeepsItsDamagedState() throws IOException {
     logSays(1);
     damageTheState();
@@ -66,6 +68,7 @@ class NodeSupervisorTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeOfAClusterThatGrewFromItAloneGivesUpItsDamagedStateAndStarts() throws IOException {
     logSays(3);
     damageTheState();
@@ -79,6 +82,7 @@ class NodeSupervisorTest {
   }
 
   @Test
+  @Tag("long")
   void aStateWithAPositionButNotItsRowsIsDroppedBeforeTheNodeServes() throws IOException {
     logSays(3);
     loseTheRowsOfAPut();
@@ -94,6 +98,7 @@ class NodeSupervisorTest {
   }
 
   @Test
+  @Tag("long")
   void theOnlyVoterRefusesToServeFromSuchAState() throws IOException {
     logSays(1);
     loseTheRowsOfAPut();

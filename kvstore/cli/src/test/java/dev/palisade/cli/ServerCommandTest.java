@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.server.config.ConfigKey;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class ServerCommandTest {
   @Test
   void theHelpListsEachSettingOnceInItsGroup(@TempDir Path folder) {

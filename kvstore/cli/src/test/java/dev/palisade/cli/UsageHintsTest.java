@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.ExitCode;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ class UsageHintsTest {
           lock job sort -o sorted      | put -- before a command
           lock job --tll 5s ls         | '--ttl TIME'
           """)
+  @Tag("long")
   void aMistakeNamesWhatWasMeant(String line, String hint) {
     Run run = Run.in(Path.of("target")).palisade(line.split(" ", -1));
     assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);

@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class ViewsTest {
   }
 
   @Test
+  @Tag("long")
   void pagesAndWideRevisionsAppearWhole() {
     for (int key = 0; key < 12_000; ) {
       Txn txn = client.txn();

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.reactivestreams.tck.TestEnvironment.ManualSubscriber;
 
 /** The TCK shares this node; shading does not change watches and observers. */
 @Palisade(nodes = 1)
+@Tag("long")
 class ShadedClientIT {
   @Test
   void itLocksWritesAndReadsWithoutNettyOnTheClassPath(PalisadeClient client) {

@@ -23,6 +23,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -63,6 +64,7 @@ final class ElectionsTest {
   }
 
   @Test
+  @Tag("long")
   void aCandidateThatLosesItsLeaseIsRevokedBeforeItIsElectedAgain() {
     List<String> heard = new CopyOnWriteArrayList<>();
     Leadership leadership = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
@@ -98,6 +100,7 @@ final class ElectionsTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void aReconnectMakesNoSecondLeader() {
     Leadership first =
         client.elections().join("job", BRIEF.holder("n1"), new Diary(new CopyOnWriteArrayList<>()));
@@ -150,6 +153,7 @@ final class ElectionsTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void aCandidateThatMeetsALimitOfTheStoreTriesAgainUntilItLeads() {
     refuseTheFirstAttempt("limit of 10,000 waiters reached", FenceKind.MINTED);
     List<String> heard = new CopyOnWriteArrayList<>();
@@ -185,6 +189,7 @@ final class ElectionsTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void aLeaderThatMakesNoProgressGivesWayAndStandsAgainOnceItDoes() {
     AtomicBoolean healthy = new AtomicBoolean(true);
     AtomicInteger asked = new AtomicInteger();
@@ -209,6 +214,7 @@ final class ElectionsTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void aStandbyNeedsNoProgressToStayInTheElectionAndHasItsFullTimeOnceItLeads() {
     ProgressProbe work = new ProgressProbe(Duration.ofSeconds(1));
     until("the standby has been idle for too long", () -> !work.isHealthy());

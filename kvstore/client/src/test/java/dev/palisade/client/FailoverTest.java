@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,7 @@ final class FailoverTest {
   }
 
   @Test
+  @Tag("long")
   void nodesThatBlameEachOtherDoNotMakeTheClientSpin() {
     one.follow(operation -> Scripts.notLeader(operation, two.endpoint(), 7));
     two.follow(operation -> Scripts.notLeader(operation, one.endpoint(), 7));

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,6 +45,7 @@ final class LocksInOutagesTest {
   }
 
   @Test
+  @Tag("long")
   void aShortWaitForALockEndsSoonAlthoughOtherCallsMayTakeLong() {
     try (PalisadeClient client = clientWithTimeout(Duration.ofSeconds(40))) {
       answerNothing();

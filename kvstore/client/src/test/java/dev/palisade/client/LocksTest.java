@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -200,6 +201,7 @@ final class LocksTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void renewalsAreNotBoundToTheContextOfTheCallerWhoAskedForTheLock() throws Exception {
     Context.CancellableContext caller = Context.current().withCancellation();
     LockHandle held = caller.call(() -> client.locks().acquire("job", BRIEF));
@@ -211,6 +213,7 @@ final class LocksTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void renewalsBeginBeforeTheWaitAndEndWithTheLock() throws Exception {
     LockHandle holder = client.locks().acquire("job", BRIEF);
     CompletableFuture<LockHandle> next = queueBehind(holder);
@@ -323,6 +326,7 @@ final class LocksTest {
 
   /** The thread that renews sleeps too, so only the clock can say that the lock is lost. */
   @Test
+  @Tag("long")
   void aLockThatComesAfterAPauseLongerThanItsTimeToLiveIsNotHandedOut() throws Exception {
     Duration ttl = Duration.ofMillis(200);
     CountDownLatch sleeps = new CountDownLatch(1);
@@ -362,6 +366,7 @@ final class LocksTest {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("long")
   void aProbeThatThrowsEndsItsOwnLockAndNoOther() {
     AtomicReference<LossReason> reason = new AtomicReference<>();
     LockHandle broken = client.locks().acquire("job", BRIEF).onLost(reason::set);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class FilesByPathTest {
 
   @ParameterizedTest
   @CsvSource({"TLSv1.2, true", "TLSv1.2, false", "TLSv1.3, true"})
+  @Tag("long")
   void aRevokedClientCannotResumeItsSession(String version, String takesTickets)
       throws IOException {
     Tls server = Tls.open(TlsFiles.ofFolder(node), TlsRules.of(Protocols.BOTH), null);

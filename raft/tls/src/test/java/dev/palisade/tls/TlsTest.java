@@ -16,6 +16,7 @@ import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,6 +145,7 @@ class TlsTest {
 
   /** Resuming skips the check of the certificate. */
   @Test
+  @Tag("long")
   void aRevokedCertificateCannotResumeItsSession() throws Exception {
     Tls gone = Tls.open(certificates.issueNode(4, HOSTS));
     SslContext dialling = gone.toNode(CLUSTER, 2);
@@ -159,6 +161,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("long")
   void anExpiredCertificateIsRefusedWhenItIsShownAndWhenItIsRead() throws Exception {
     CertificateFolder brief = new CertificateFolder(root.resolve("certs"), Duration.ofSeconds(3));
     Path holder = brief.issueNode(3, HOSTS);

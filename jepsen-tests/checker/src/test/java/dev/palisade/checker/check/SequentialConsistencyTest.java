@@ -9,6 +9,7 @@ import dev.palisade.checker.generate.Shape;
 import dev.palisade.checker.generate.Workloads;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.model.Register;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SequentialConsistencyTest {
@@ -47,6 +48,7 @@ class SequentialConsistencyTest {
   }
 
   @Test
+  @Tag("long")
   void linearizableHistoriesAreSequentiallyConsistent() {
     Histories<Register.Holding> histories =
         new Histories<>(new Register(null), Workloads.register());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class EveryFormTest {
   private static final String TEXT = "aZ09 \"\\/\n\r\t\b\f\u0001é\u2028,;#@^`~'[](){}<>😀:";
 
   @Test
+  @Tag("long")
   void ednRoundTripsEveryForm() {
     for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
       History history = new Values(new Random(seed), true).history();

@@ -20,6 +20,7 @@ import dev.palisade.checker.model.Register;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -77,6 +78,7 @@ class HistoriesTest {
 
   @ParameterizedTest
   @MethodSource("subjects")
+  @Tag("long")
   void everyFaultShowsInSomeHistoryAndTheCheckerAgreesWithTheLabels(Subject<?> subject) {
     for (Fault fault : Fault.values()) {
       int shown = 0;

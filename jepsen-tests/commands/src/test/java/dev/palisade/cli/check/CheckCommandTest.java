@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,7 @@ class CheckCommandTest {
 
   /** Every collected history gets its known verdict. */
   @Test
+  @Tag("long")
   void collectedHistoriesGetTheirKnownVerdicts() throws IOException {
     Path corpora = Path.of(System.getProperty("palisade.corpora", "../../../shared/corpora"));
     assumeTrue(

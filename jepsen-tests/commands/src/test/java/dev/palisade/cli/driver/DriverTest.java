@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ class DriverTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   @Test
+  @Tag("long")
   void everyKeyIsThereBeforeTheFirstMeasurementAndEachLevelIsALine() throws Exception {
     MapStore store = new MapStore();
     Driver.run(PLAN, store, new PrintStream(out, true, StandardCharsets.UTF_8));

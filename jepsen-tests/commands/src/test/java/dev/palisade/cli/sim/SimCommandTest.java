@@ -90,6 +90,7 @@ class SimCommandTest {
 
   /** Fixed timeouts are too short for machines with busy processors. */
   @Test
+  @Tag("long")
   void aFailurePrintsTheCommandThatRepeatsItWithItsSettings() {
     String run = "sim run --profile starved --from 3 --seeds 1 --set max-election-timeout-millis=0";
     assertThat(palisade(run.split(" "))).isEqualTo(ExitCode.VIOLATION);

@@ -44,6 +44,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("long")
   void aLongerLogOfADeposedLeaderDoesNotWin() throws IOException {
     Path old = unpack("cluster");
     int deposed = Integer.parseInt(recorded("deposed").strip());
@@ -120,6 +122,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeThatNeverFlushedArrivesWhole() throws IOException {
     Path old = unpack("unflushed");
 
@@ -131,6 +134,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("long")
   void aDamagedStateIsReplacedByItsSnapshot() throws IOException {
     Path old = unpack("cluster");
     try (Stream<Path> all = Files.walk(old)) {
@@ -148,6 +152,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("long")
   void foldersThatCouldLoseWritesAreRefusedAndNothingIsCreated() throws IOException {
     Path old = unpack("cluster");
     Path foreign = unpack("unflushed");
@@ -167,6 +172,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("long")
   void theFolderOfALastNodeIsRecovered() throws IOException {
     Path old = unpack("unflushed");
 
@@ -184,6 +190,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("long")
   void aBackupVerifiesAndRestoresWithItsKeptAnswers() throws IOException {
     try (InputStream packed =
         new GZIPInputStream(Files.newInputStream(FIXTURES.resolve("backup.gz")))) {

@@ -17,12 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Programs that use the guards, the starter and the client of a release still do what they did. */
 @Isolated("it sets system properties")
+@Tag("long")
 class LibraryProgramsIT {
   /** Cases of 0.1.0 to which 0.2.0 gave another meaning. No later release may need a switch. */
   private static final Map<String, String> SWITCHES =

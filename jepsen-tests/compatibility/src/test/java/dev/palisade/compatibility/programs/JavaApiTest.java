@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class JavaApiTest {
           @interface A {} | @interface A { int i(); } | p.A.i(): now required
           @interface A { int i() default 1; } | @interface A { int i(); } | p.A.i(): now required
           """)
+  @Tag("long")
   void aBreakIsNamed(String before, String after, String expected) throws IOException {
     assertThat(breaks(api("p", before, 17), api("p", after, 17))).contains("library: " + expected);
   }
@@ -60,6 +62,7 @@ class JavaApiTest {
           sealed interface A { record B(int i) implements A {} } | sealed interface A { int i(); record B(int i) implements A {} }
           interface A extends MessageOrBuilder {} | interface A extends MessageOrBuilder { int getI(); }
           """)
+  @Tag("long")
   void anAdditionIsNoBreak(String before, String after) throws IOException {
     assertThat(breaks(api("p", before, 17), api("p", after, 17))).isEmpty();
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(600)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts look for processes in /proc")
+@Tag("long")
 class ShellProgramsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(8);
   private static final Path TODAY = Checkout.today().root();

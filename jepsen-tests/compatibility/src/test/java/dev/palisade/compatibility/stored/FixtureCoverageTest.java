@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -274,6 +275,7 @@ class FixtureCoverageTest {
   }
 
   @Test
+  @Tag("long")
   void todaysCodeKnowsEveryKindOfEveryRelease() throws IOException {
     for (Fixture release : Fixture.all()) {
       assertThat(Internals.kinds()).containsAll(release.read(Fixture.KINDS));

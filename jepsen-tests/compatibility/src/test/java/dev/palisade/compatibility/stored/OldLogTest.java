@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -88,6 +89,7 @@ class OldLogTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("generatedLogs")
+  @Tag("long")
   void entriesAtLimitsGiveTheirOutcomesAndStateHash(Fixture release, String name)
       throws IOException {
     List<String> lines = GeneratedLog.logsOf(release.read(Fixture.LIMITS)).get(name);
@@ -105,6 +107,7 @@ class OldLogTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("dev.palisade.compatibility.stored.Fixture#all")
+  @Tag("long")
   void theSegmentsOfTheDataFolderHoldTheRecordedEntries(Fixture release, @TempDir Path folder)
       throws IOException {
     release.unpack(folder);

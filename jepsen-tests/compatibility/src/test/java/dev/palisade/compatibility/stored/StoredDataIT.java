@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,18 +28,39 @@ class StoredDataIT {
     today = Program.today(folder);
   }
 
-  static List<Arguments> sources() throws IOException {
+  /** The data folder of every release, and the backup and the archive of the newest. */
+  static List<Arguments> mainSources() throws IOException {
+    return sources(true);
+  }
+
+  static List<Arguments> otherSources() throws IOException {
+    return sources(false);
+  }
+
+  private static List<Arguments> sources(boolean areMain) throws IOException {
     List<Arguments> sources = new ArrayList<>();
     for (Source source : Source.values()) {
-      for (Fixture release : Fixture.with(source.answersFile())) {
-        sources.add(Arguments.of(release, source));
+      List<Fixture> releases = Fixture.with(source.answersFile());
+      for (Fixture release : releases) {
+        boolean isMain =
+            source == Source.DATA_FOLDER
+                || (release.equals(releases.getLast())
+                    && (source == Source.BACKUP || source == Source.ARCHIVE));
+        if (isMain == areMain) {
+          sources.add(Arguments.of(release, source));
+        }
       }
     }
     return sources;
   }
 
-  static List<Fixture> conversations() throws IOException {
-    return Fixture.with(Fixture.CONVERSATION);
+  static List<Fixture> newestConversation() throws IOException {
+    return List.of(Fixture.with(Fixture.CONVERSATION).getLast());
+  }
+
+  static List<Fixture> earlierConversations() throws IOException {
+    List<Fixture> all = Fixture.with(Fixture.CONVERSATION);
+    return all.subList(0, all.size() - 1);
   }
 
   static List<Fixture> foundings() throws IOException {
@@ -50,7 +72,7 @@ class StoredDataIT {
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource("sources")
+  @MethodSource("mainSources")
   @Execution(ExecutionMode.CONCURRENT)
   void aNodeStartsFromTheFilesAndGivesTheRecordedAnswers(Fixture release, Source source)
       throws Exception {
@@ -73,13 +95,29 @@ class StoredDataIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("conversations")
+  @MethodSource("newestConversation")
   @Execution(ExecutionMode.CONCURRENT)
   void aNewClusterAnswersEtcdsCallsAndTransactionsAsTheReleaseDid(Fixture release)
       throws Exception {
     try (OpenedCopy node = OpenedCopy.empty(today, release)) {
       assertAnswers(node, release, Fixture.CONVERSATION);
     }
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "{0}: {1}")
+  @MethodSource("otherSources")
+  @Execution(ExecutionMode.CONCURRENT)
+  void soDoesANodeThatStartsFromAnyOtherFile(Fixture release, Source source) throws Exception {
+    aNodeStartsFromTheFilesAndGivesTheRecordedAnswers(release, source);
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("earlierConversations")
+  @Execution(ExecutionMode.CONCURRENT)
+  void aNewClusterAlsoAnswersAsTheEarlierReleasesDid(Fixture release) throws Exception {
+    aNewClusterAnswersEtcdsCallsAndTransactionsAsTheReleaseDid(release);
   }
 
   private static void assertAnswers(OpenedCopy node, Fixture release, String file)
@@ -98,6 +136,7 @@ class StoredDataIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("exports")
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag("long")
   void anExportIsImportedExceptForItsLeasedKeys(Fixture release) throws Exception {
     List<String> exported = release.read(Fixture.EXPORT);
     Files.write(folder.resolve("keys.jsonl"), exported);
@@ -115,6 +154,7 @@ class StoredDataIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource(RELEASES)
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag("long")
   void commandsReportTheSameAboutLogStateBackupsAuditLogAndHistory(Fixture release)
       throws Exception {
     release.unpack(folder);
@@ -137,6 +177,7 @@ class StoredDataIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource(RELEASES)
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag("long")
   void theOldAuthorityRenewsItsCertificates(Fixture release) throws Exception {
     release.unpack(folder);
     CertificateDates.lift(folder.resolve("certs"));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * vulnerable ones of gRPC.
  */
 @Timeout(900)
+@Tag("long")
 class ApplicationVersionsIT {
   private static final String WITHOUT_NETTY = "palisade-(proto.*|processes|checker)";
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ class ClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aPausedNodeStopsAndContinuesWhereItWas() throws Exception {
     try (Cluster cluster = start(1)) {
       long pid = cluster.pid(1).orElseThrow();

@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ class MembersTest {
   }
 
   @Test
+  @Tag("long")
   void aReplacedNodeReturnsEmptyWithANewId() throws Exception {
     Path log = cluster().system().logDirectory(cluster().plan(2)).resolve("log");
     await("it writes").atMost(PATIENCE).until(() -> Files.exists(log) && Files.size(log) > 6_000);

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +113,7 @@ class PreloadedTest {
   }
 
   @Test
+  @Tag("long")
   void aStalledDiskBlocksOnlyTheWriter() {
     cluster().preloaded(1).setDisk(Disk.STALLED);
     await("held").atMost(PATIENCE).until(() -> cluster().preloaded(1).touched() > 0);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ class ConditionsTest {
   @TempDir private Path folder = Path.of("");
 
   @Test
+  @Tag("long")
   void nodesThatTalkProveTheConditionsOfLinks() {
     try (Cluster cluster = start(new TinySystem())) {
       await().atMost(Duration.ofMinutes(1)).until(cluster::isReady);

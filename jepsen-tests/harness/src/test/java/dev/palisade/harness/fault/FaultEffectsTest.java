@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -278,6 +279,7 @@ class FaultEffectsTest {
 
   @ParameterizedTest
   @CsvSource({"disk-flip-log, data/log", "disk-flip-state, state/state"})
+  @Tag("long")
   void oneBitIsFlippedAndRestored(String name, String file) throws Exception {
     Map<Integer, byte[]> before = new TreeMap<>();
     for (int node : cluster().nodes()) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
+@Tag("long")
 class InterruptionTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

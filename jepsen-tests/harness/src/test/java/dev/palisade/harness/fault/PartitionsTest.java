@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ class PartitionsTest {
         "partition-leader   | 3 | 1-23",
         "partition-leader   | 5 | 1-2345",
       })
+  @Tag("long")
   void aPartitionCutsTheLinksOfItsShape(String name, int nodes, String shapes) {
     List<Set<Link>> allowed =
         Stream.of(shapes.split(" or ", -1)).map(PartitionsTest::links).toList();

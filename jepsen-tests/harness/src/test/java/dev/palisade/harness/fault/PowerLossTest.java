@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("long")
 class PowerLossTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int RECORD_BYTES = 600;

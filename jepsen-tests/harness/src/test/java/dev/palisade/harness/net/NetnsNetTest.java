@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ class NetnsNetTest {
   }
 
   @Test
+  @Tag("long")
   void aCutOfOneDirectionLeavesTheOtherRunning() throws Exception {
     try (Cluster cluster = start()) {
       awaitMore(cluster, 2, 1);
@@ -90,6 +92,7 @@ class NetnsNetTest {
   }
 
   @Test
+  @Tag("long")
   void lossAndBandwidthLetSomethingThroughAndDelayIsRefused() throws Exception {
     try (Cluster cluster = start()) {
       Net.Hold loss = cluster.net().impair(List.of(THERE), new Impairment.Loss(0.2));
@@ -134,6 +137,7 @@ class NetnsNetTest {
   }
 
   @Test
+  @Tag("long")
   void aHalfOpenConnectionSurvivesOnTheDiallingSideOnly() throws Exception {
     needsReset();
     try (Cluster cluster = start()) {

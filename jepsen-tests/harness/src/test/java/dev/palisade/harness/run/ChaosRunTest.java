@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ class ChaosRunTest {
   @TempDir private Path folder = Path.of("");
 
   @Test
+  @Tag("long")
   void anotherSystemWhoseClientsSeeARegisterIsVerifiedUnderFaults() throws Exception {
     ConcurrentHashMap<String, Object> registers = new ConcurrentHashMap<>();
     JsonFields results =
@@ -92,6 +94,7 @@ class ChaosRunTest {
   }
 
   @Test
+  @Tag("long")
   void aSystemThatLosesWritesIsAViolationAndItsDataAreKept() throws Exception {
     ClientFactory forgetful = _ -> new RegisterInMemory(new ConcurrentHashMap<>());
     JsonFields results = OtherSystemExample.run(new TinySystem(), _ -> forgetful, folder);

@@ -51,6 +51,7 @@ class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("chosen")
+  @Tag("long")
   void isSeen(Mutant mutant) {
     assumeTrue(
         mutant.seed() > 0,
@@ -107,6 +108,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("long")
   void aMutantRunsWithTheSettingsThatItNames() {
     Mutant mutant =
         Mutant.parse(

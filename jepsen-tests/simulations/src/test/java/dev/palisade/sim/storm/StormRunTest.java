@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One storm in the ordinary build; {@code palisade sim storm} runs all of them. */
+@Tag("long")
 class StormRunTest {
   @Test
   void aClusterDoesWhatItCanUnderThreeTimesTheLoadAndIsBackSoonAfter() {

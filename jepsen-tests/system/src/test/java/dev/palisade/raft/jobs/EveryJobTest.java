@@ -30,6 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class EveryJobTest {
   }
 
   @Test
+  @Tag("long")
   void anExceptionInEachJobHasTheDeclaredResult() throws IOException {
     NodeSupervisor node =
         new NodeSupervisor(

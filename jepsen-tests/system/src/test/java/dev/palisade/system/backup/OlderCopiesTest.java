@@ -179,6 +179,7 @@ class OlderCopiesTest {
   }
 
   @Test
+  @Tag("long")
   void emptyFoundersRestoreAnOlderArchiveAndAreOfferedNoneOfOtherMembers() throws Exception {
     named("a");
     start(hosts);

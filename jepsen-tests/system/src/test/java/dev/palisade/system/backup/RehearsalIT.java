@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real nodes rehearse. Nothing else reads their objects, so only a rehearsal finds a flipped byte.
  */
 @Timeout(600)
+@Tag("long")
 class RehearsalIT {
   @TempDir Path folder;
 

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader of three nodes cannot read the block with the newest version of a key. */
+@Tag("long")
 class DamagedLeaderIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String REPAIR = "dropping the damaged state";

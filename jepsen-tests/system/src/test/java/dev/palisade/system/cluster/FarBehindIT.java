@@ -32,6 +32,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
     disabledReason =
         "SnapshotIT tests the same with fewer keys; run this with -Dpalisade.behind=1000000")
 @Timeout(1200)
+@Tag("long")
 class FarBehindIT {
   /** The number of keys. */
   static final String PROPERTY = "palisade.behind";

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ResourceLock(ProcessCluster.SHARED)
+@Tag("long")
 class JavaClientIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * acknowledged write may be lost, and none may take effect twice.
  */
 @Timeout(1_800)
+@Tag("long")
 class KilledAtAnyMomentIT {
   /** How many are killed at a time, round after round. */
   private static final int[] VICTIMS = {1, 2, 1, 3};

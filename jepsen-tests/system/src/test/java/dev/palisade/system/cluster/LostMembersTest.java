@@ -44,6 +44,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,7 @@ class LostMembersTest {
   }
 
   @Test
+  @Tag("long")
   void emptyFoundersRestoreTheArchiveThatTheOperatorNames() throws Exception {
     Path backups = Files.createDirectory(root.resolve("backups"));
     shared.put("backup-to", backups.toString());
@@ -156,6 +158,7 @@ class LostMembersTest {
   }
 
   @Test
+  @Tag("long")
   void aSoleEmptyMemberIsNotReadyOnceAFormerPeerCalls() throws Exception {
     shared.remove("replace-lost-members");
     found(a, b);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writes all the time. No call fails, and each takes effect once.
  */
 @Timeout(900)
+@Tag("long")
 class MembersComeAndGoIT {
   private static final long PROGRESS_MILLIS = 60_000;
 

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The folders of real nodes are put back from older copies, as from snapshots of their volumes. */
+@Tag("long")
 class OlderCopyIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(700)
+@Tag("long")
 class DemoIT {
   @TempDir private Path folder = Path.of("");
 

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a newcomer does with a new cluster: the manual's examples, and the usual mistakes. */
 @Timeout(400)
+@Tag("long")
 class FirstStepsIT {
   private static final String OTHER_API = "this port is an etcd port or a peer port";
   private static final String NO_GRPC = "this port has no gRPC";

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ResourceLock(ProcessCluster.SHARED)
+@Tag("long")
 class HoldingCommandsIT {
   @TempDir private Path folder = Path.of("");
   private final ProcessCluster nodes;

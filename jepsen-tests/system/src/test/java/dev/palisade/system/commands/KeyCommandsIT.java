@@ -13,6 +13,7 @@ import dev.palisade.system.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ResourceLock(ProcessCluster.SHARED)
+@Tag("long")
 class KeyCommandsIT {
   private static final String TIME = "[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z(\\+[0-9]+)?";
 

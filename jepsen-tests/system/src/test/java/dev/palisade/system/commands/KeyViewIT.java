@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code palisade top key} on a real node, and the commands that it prints in a real shell. */
 @Timeout(300)
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("long")
 class KeyViewIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -131,12 +131,12 @@ class TransferIT {
       ok(place.palisade("auth", "add", "loader", "--roles=loader", "--password-file=password"));
       ok(place.palisade("auth", "enable"));
 
-      Run own = place.palisade("import", "own.jsonl", "--overwrite", "--dry-run", "--login=login");
+      Run own = place.palisade("import", "own.jsonl", "--overwrite", "--login=login");
       Run other = place.palisade("import", "other.jsonl", "--overwrite", "--login=login");
 
-      assertThat(ok(own)).isEqualTo("would write 2 keys\n");
+      assertThat(ok(own)).isEqualTo("wrote 2 keys\n");
       assertThat(own.err()).contains("protected prefixes were not checked beforehand");
-      assertThat(other.err()).contains("may not write");
+      assertThat(other.err()).contains("may not write", "nothing was written");
     } finally {
       place.palisade("cluster", "down", "--wipe");
     }

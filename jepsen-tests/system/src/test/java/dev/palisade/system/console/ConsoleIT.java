@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @TestInstance(Lifecycle.PER_CLASS)
 @EnabledIf(value = "hasBrowser", disabledReason = "no Chromium on the path")
+@Tag("long")
 class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> PAGES =

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -75,6 +76,7 @@ class DeployTest {
   }
 
   @Test
+  @Tag("long")
   void aPodFollowsItsOwnSecretAndRefusesAnEmptyVolume() throws IOException {
     PodSpec pod = parts(ReplicaSet.class).getFirst().getSpec().getTemplate().getSpec();
     assertThat(pod.getVolumes().stream().map(Volume::getSecret).filter(Objects::nonNull))

@@ -37,6 +37,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** A node has the product on its class path, and nothing that only tests and tools need. */
 @Timeout(400)
+@Tag("long")
 class NodeClassPathIT {
   private static final Path HOME =
       Path.of(System.getProperty("palisade.home", "../../kvstore/cli/target"));

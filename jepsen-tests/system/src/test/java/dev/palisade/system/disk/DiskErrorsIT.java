@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Whichever write, sync, rename or creation of a file fails, a replica keeps every acknowledged
  * entry in a whole state, and a lack of space only pauses it. See {@link ErrorSweep}.
  */
+@Tag("long")
 class DiskErrorsIT {
   private static final int RUNS =
       Integer.getInteger("palisade.errors", Boolean.getBoolean("tests.full") ? 1_000_000 : 64);

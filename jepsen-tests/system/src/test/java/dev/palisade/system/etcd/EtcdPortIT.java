@@ -20,12 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The etcd port of a real node. */
 @Timeout(300)
+@Tag("long")
 class EtcdPortIT {
   @Test
   void aClusterOfAnEarlierReleaseGetsThePortAndItsSnapshotIsABackup(@TempDir Path folder)

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The data of the installed etcd comes in as a file, or from the running member. */
 @Timeout(600)
+@Tag("long")
 class EtcdSnapshotIT {
   @TempDir private Path folder = Path.of("");
 

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The life of a cluster under an installer that knows only etcd. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(400)
+@Tag("long")
 class StartedAsEtcdIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String SERVES = "STATUS=serving clients";

@@ -55,6 +55,7 @@ class ChaosClientsIT {
   @TempDir private Path folder = Path.of("");
 
   @Test
+  @Tag("long")
   void eachFunctionOfEachWorkloadSucceedsOnPalisade() throws Exception {
     Map<String, Set<String>> functions = new TreeMap<>();
     functions.put("register", REGISTER);

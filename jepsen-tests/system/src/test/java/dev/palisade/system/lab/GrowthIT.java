@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @EnabledOnOs(LINUX)
+@Tag("long")
 class GrowthIT {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real nodes name partial failures. How soon depends on the machine, and is not asserted. */
 @Timeout(300)
 @Isolated("a node withholds some verdicts while it waits for processors")
+@Tag("long")
 class PartialFailuresIT {
   @TempDir private Path folder = Path.of("");
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code palisade chaos storm} measures what it says. Its verdict depends on the machine. */
 @Timeout(240)
+@Tag("long")
 class StormIT {
   @TempDir private Path folder = Path.of("");
 

@@ -75,18 +75,27 @@ class FencedWorkersIT {
     store.close();
   }
 
-  /** The ordinary build leaves out Go, whose client takes minutes to compile. */
-  @ParameterizedTest
-  @EnumSource(names = {"PYTHON", "NODE"})
-  void aFormerHolderCannotWrite(Language language) throws Exception {
-    pausedHolder(project(language));
-    secondTurn(project(language));
+  @Test
+  void aFormerHolderCannotWrite() throws Exception {
+    assertFenced(Language.PYTHON);
   }
 
   @Test
+  @Tag("long")
+  void aFormerHolderCannotWriteInNode() throws Exception {
+    assertFenced(Language.NODE);
+  }
+
+  /** Go's client takes minutes to compile. */
+  @Test
   @Tag("slow")
   void aFormerHolderCannotWriteInGo() throws Exception {
-    aFormerHolderCannotWrite(Language.GO);
+    assertFenced(Language.GO);
+  }
+
+  private void assertFenced(Language language) throws Exception {
+    pausedHolder(project(language));
+    secondTurn(project(language));
   }
 
   @Tag("slow")

@@ -45,6 +45,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * three nodes of 640 MiB has raised its limits, and the others do most of the work.
  */
 @Timeout(600)
+@Tag("long")
 class LargeRequestsIT {
   private static final int RAISED = 1;
   private static final int PLAIN = 2;

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     disabledReason = "takes ten minutes; run scripts/chaos-mutants")
 @Timeout(1_800)
 @Isolated("it chooses the program of all nodes that this process starts")
+@Tag("long")
 class MutantServersIT {
   /** {@code true}, or names of trials, separated by commas. */
   static final String PROPERTY = "palisade.mutants";

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     matches = ".+",
     disabledReason = "starts two processes for each; run scripts/rim-mutants")
 @Timeout(300)
+@Tag("long")
 class RimMutantsIT {
   /** {@code true}, or names, separated by commas. */
   static final String PROPERTY = "palisade.rim";

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ class TrialsTest {
 
   @ParameterizedTest
   @MethodSource("servers")
+  @Tag("long")
   void eachEditFitsOnceAndCompiles(List<String> mutants) {
     assertThat(MutantCompiler.compile(Mutants.named(mutants))).isNotEmpty();
   }

@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.parallel.Isolated;
         "every build upgrades simulated clusters; run this with -Dpalisade.upgrade=processes")
 @Timeout(400)
 @Isolated("it chooses the program of all nodes that this process starts")
+@Tag("long")
 class UpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int NEWEST = FeatureLevel.newest();

@@ -48,6 +48,13 @@ class DocsTest {
   }
 
   @Test
+  void whatLandsHasPassedBothTiers() throws IOException {
+    assertThat(read(".ci/run")).contains("\n./mvnw verify\n./mvnw verify -Plong\n");
+    assertThat(read(".github/workflows/build.yml"))
+        .contains("run: ./mvnw verify -Pboth -Dtests.skipNoGuarantee\n");
+  }
+
+  @Test
   void everyPageIsInTheIndexOfItsFolderAndEveryIndexInTheOneAbove() throws IOException {
     Path manual = Repository.root().resolve("docs");
     List<Path> pages = documents().stream().filter(page -> page.startsWith(manual)).toList();

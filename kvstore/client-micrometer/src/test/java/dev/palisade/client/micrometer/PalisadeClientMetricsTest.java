@@ -12,6 +12,7 @@ import dev.palisade.proto.kv.Result;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PalisadeClientMetricsTest {
@@ -34,6 +35,7 @@ class PalisadeClientMetricsTest {
   }
 
   @Test
+  @Tag("long")
   void aClientThatReachesNobodyShowsNoClosedCircuitAndItsRefusedCall() {
     calls.bindTo(meters);
     try (PalisadeClient client =

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FeedTest {
@@ -27,6 +28,7 @@ class FeedTest {
 
   /** Clients choose the names of fences and holders, so they decide how long states are. */
   @Test
+  @Tag("long")
   void longStatesAndEventsAreForgottenSooner() throws IOException, InterruptedException {
     Feed feed = new Feed();
     String long100 = "x".repeat(100_000);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ValueDiffTest {
@@ -64,6 +65,7 @@ class ValueDiffTest {
   }
 
   @Test
+  @Tag("long")
   void anyDifferenceShowsInFewPrintableLines() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);

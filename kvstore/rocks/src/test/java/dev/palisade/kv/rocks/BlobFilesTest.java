@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -90,6 +91,7 @@ class BlobFilesTest {
    * RocksDB ignores some bytes of the header. Any other error would be taken for a failing disk.
    */
   @Test
+  @Tag("long")
   void aReadOfADamagedOneIsRightOrReportsDamage() throws Exception {
     Path blob = oneValue();
     byte[] whole = Files.readAllBytes(blob);
@@ -135,6 +137,7 @@ class BlobFilesTest {
   }
 
   @Test
+  @Tag("long")
   void valuesMoveOnlyOnceAQuarterIsDropped() throws Exception {
     try (RocksStore store = filled(1_000)) {
       List<Path> first = blobsIn(folder);
@@ -154,6 +157,7 @@ class BlobFilesTest {
   }
 
   @Test
+  @Tag("long")
   void aFullDiskIsFreedOfLittleGarbageTooAFewFilesAtATime() throws Exception {
     try (RocksStore store = filled(400)) {
       drop(store, 400, row -> row % 10 == 0);
@@ -177,6 +181,7 @@ class BlobFilesTest {
   }
 
   @Test
+  @Tag("long")
   void manyShortOnesAreJoined() throws Exception {
     int rows = BlobGarbage.FEW_FILES + 20;
     try (RocksStore store = new RocksStore(folder)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.state.store.Batch;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class FailingMergesTest {
   }
 
   @Test
+  @Tag("long")
   void memtablesAndCheckpointsAreStillWritten() throws RocksDBException {
     addFiles(TableFiles.MOST_NEW_FILES + 2);
     try (Checkpoint checkpoint = Checkpoint.create(db)) {

@@ -48,6 +48,7 @@ class FolderDamageTest {
   }
 
   @Test
+  @Tag("long")
   void noFlippedBitEndsInAnythingButTheSameStateOrDamageThatIsNamed() throws IOException {
     for (Path file : files()) {
       for (int i = 0; i < FLIPS_A_FILE && Files.size(whole.resolve(file)) > 0; i++) {
@@ -81,6 +82,7 @@ class FolderDamageTest {
   }
 
   @Test
+  @Tag("long")
   void noFileThatIsGoneEndsInAnythingElseEither() throws IOException {
     for (Path file : files()) {
       // If the file that names the newest list of files is missing, RocksDB creates an empty

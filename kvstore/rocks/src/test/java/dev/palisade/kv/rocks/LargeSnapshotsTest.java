@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No snapshot of a large state reads all of its files, and yet damage in them is found. */
+@Tag("long")
 class LargeSnapshotsTest {
   private static final int FILES = 8;
 

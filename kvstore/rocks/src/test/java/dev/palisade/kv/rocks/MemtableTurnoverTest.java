@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,6 +54,7 @@ class MemtableTurnoverTest {
   }
 
   @Test
+  @Tag("long")
   void aTableGrowsWithItsUseAndAQuietStoreGivesThatMemoryUp() {
     Memtables roomy = new Memtables(Jobs.withoutNode(), 64 << 20, written::add);
     try {

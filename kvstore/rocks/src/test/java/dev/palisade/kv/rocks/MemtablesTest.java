@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ class MemtablesTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void aStoreReadsTheSameAsOneInMemoryWhereverItsRowsAre() {
     int seeds = Boolean.getBoolean("tests.full") ? 3 : 1;
     for (int seed = 1; seed <= seeds; seed++) {

@@ -3,6 +3,7 @@ package dev.palisade.kv.rocks;
 import dev.palisade.kv.state.ModelRun;
 import dev.palisade.kv.state.store.Store;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  *   ./mvnw -pl kvstore/rocks -am test -Dtest=ModelOverRocksTest -Dstate.seed=4711 -Dstate.runs=1
  * </pre>
  */
+@Tag("long")
 class ModelOverRocksTest {
   /** So small that rows move to files all the time. */
   private static final int SMALL_MEMTABLE_BYTES = 16 << 10;

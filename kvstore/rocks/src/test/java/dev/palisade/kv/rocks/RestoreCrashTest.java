@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class RestoreCrashTest {
   @TempDir Path temporary;
 
   @Test
+  @Tag("long")
   void aCrashAnywhereLeavesTheOldStateOrTheNewOneWhole() throws Exception {
     List<String> steps = new ArrayList<>();
     Path folder = temporary.resolve("follower");

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class SnapshotFlipTest {
   private final Random random = new Random(20_260_101);
 
   @Test
+  @Tag("long")
   void onTheDiskItIsFoundAndTheSnapshotIsGone() throws Exception {
     Path whole = temporary.resolve("whole");
     try (Replica replica = new Replica(whole)) {
@@ -67,6 +69,7 @@ class SnapshotFlipTest {
   }
 
   @Test
+  @Tag("long")
   void aDamagedOneIsNotRestored() throws Exception {
     Path whole = temporary.resolve("whole");
     try (Replica replica = new Replica(whole)) {

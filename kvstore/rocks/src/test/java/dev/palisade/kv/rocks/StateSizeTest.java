@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("long")
 class StateSizeTest {
   /** etcd's element of a page, its key of the revision, and the numbers in its message. */
   private static final int LEAST_OVERHEAD_IN_ETCD = 16 + 17 + 12;

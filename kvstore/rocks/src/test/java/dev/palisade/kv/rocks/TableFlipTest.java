@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the footer. Each is reported as damage of the state, which the node repairs from the others. An
  * error of another kind would be taken for a failing disk, and the node would try again for ever.
  */
+@Tag("long")
 class TableFlipTest {
   private static final int ROWS = 40;
 

@@ -30,6 +30,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AdminPortTest {
@@ -219,6 +220,7 @@ class AdminPortTest {
   }
 
   @Test
+  @Tag("long")
   void aClientThatSendsNothingIsDisconnected() throws Exception {
     try (Socket silent = connect("GET /livez HTTP/1.1\r\n")) {
       silent.setSoTimeout(30_000);

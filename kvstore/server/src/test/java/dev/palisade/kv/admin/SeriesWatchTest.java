@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SeriesWatchTest {
@@ -41,6 +42,7 @@ class SeriesWatchTest {
 
   /** Ten times as much load at noon as at night, compactions, a few stale writers, one restart. */
   @Test
+  @Tag("long")
   void aHealthyDayOfAWholeNodeIsSilent() {
     Random random = new Random(7);
     List<Anomaly> found = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class AuditLogTest {
 
   /** Anybody can be refused, with keys of any length and as fast as the network allows. */
   @Test
+  @Tag("long")
   void aFloodOfLongRecordsIsCountedInsteadOfKept() throws IOException {
     String longKey = "k".repeat(4_096);
     int refusals = 10_000;

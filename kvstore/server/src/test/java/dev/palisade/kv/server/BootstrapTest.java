@@ -131,6 +131,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("long")
   void noFounderWaitsUntilTheOthersRun() throws Exception {
     List<Future<ServerConfig>> founders =
         Stream.of(a, b)
@@ -174,6 +175,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("long")
   void aRestoredFolderKeepsItsIdsWhateverTheFlagsSay() throws Exception {
     NodeId self = new NodeId(9);
     Membership alone =
@@ -236,6 +238,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("long")
   void aDryRunKnowsTheFoundersBeforeTheLogNamesThem() throws Exception {
     Future<ServerConfig> other = a.start(false, a, b);
     b.start(false, a, b).get();
@@ -249,6 +252,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatBeganEmptyWithTheFlagIgnoresItLater() throws Exception {
     a.forces = true;
     long founded = a.start(false, a).get().clusterId();
@@ -257,6 +261,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("long")
   void foundersWithMixedSchemesServeAndAnHttpsPortTakesNoPlainText() throws Exception {
     String plainPort = "127.0.0.1:" + LoopbackPorts.next();
     a.scheme = "https://";

@@ -33,10 +33,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console calls with the node's certificate, which must give a visitor nothing. */
+@Tag("long")
 class ConsoleLoginTest {
   private static final String TOKEN = "token-of-the-boss";
   private static final List<String> NO_LOGINS =

@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ class ListenersTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeWithoutItsFirstLeaderIsLiveAndHoldsItsClients() throws Exception {
     members += ";2=" + address() + "," + address();
     String other = address();
@@ -125,6 +127,7 @@ class ListenersTest {
   }
 
   @Test
+  @Tag("long")
   void healthFailsAsSoonAsNoMajorityAnswers() throws Exception {
     members += ";2=" + address() + "," + address();
     start(config(1, "listen-metrics", metrics));
@@ -140,6 +143,7 @@ class ListenersTest {
   }
 
   @Test
+  @Tag("long")
   void eachUrlHasItsOwnSchemeAndTheMetricsPortServesNothingElse() throws Exception {
     CertificateFolder certificates =
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
@@ -187,6 +191,7 @@ class ListenersTest {
   }
 
   @Test
+  @Tag("long")
   void aPortTakesExactlyTheSchemesThatItIsListedWith() throws Exception {
     CertificateFolder certificates =
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
@@ -214,6 +219,7 @@ class ListenersTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeServesOnUnixSocketsAndReplacesOnlyAnAbandonedOne() throws Exception {
     Path socket = folder.resolve("s");
     Path probes = folder.resolve("m");
@@ -261,6 +267,7 @@ class ListenersTest {
   }
 
   @Test
+  @Tag("long")
   void aHandshakeWaitsForTheFirstLeader() throws Exception {
     members += ";2=" + address() + "," + address();
     CertificateFolder certificates =

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which calls are traced, and what the others cost. */
@@ -59,6 +60,7 @@ class TracingTest {
   }
 
   @Test
+  @Tag("long")
   void stagesKeepTheirLengthHoweverShortTheyAre() {
     CompletableFuture<EndedSpan> made = new CompletableFuture<>();
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -123,6 +124,7 @@ class ApplyCostTest {
 
   /** docs/operate/sizing.md reserves 24 MiB of the heap for a turn of the applier. */
   @Test
+  @Tag("long")
   void theEndOfALeaseWithManyLocksFitsIntoATurnOfTheApplier() {
     apply(new Command.GrantLease(60_000));
     List<Guard> refused = new ArrayList<>();

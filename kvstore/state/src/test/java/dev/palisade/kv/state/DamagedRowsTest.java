@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -180,6 +181,7 @@ class DamagedRowsTest {
    * Each row of each table is dropped, truncated, extended or changed; then every operation runs.
    */
   @Test
+  @Tag("long")
   void noChangeOfAnyRowBreaksAnInvariantOrAnIndex() {
     int seeds = Boolean.getBoolean("tests.full") ? 40 : 12;
     for (long seed = 0; seed < seeds; seed++) {

@@ -14,6 +14,7 @@ import dev.palisade.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InterruptedSweepTest {
@@ -26,6 +27,7 @@ class InterruptedSweepTest {
 
   /** Each version is in a batch of its own, so that the sweep stops between their changes. */
   @Test
+  @Tag("long")
   void aSweepOverManyBatchesThatWasInterruptedLeavesNoneOfTheirChanges() {
     isFinished(1);
   }

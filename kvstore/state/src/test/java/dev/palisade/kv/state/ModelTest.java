@@ -7,6 +7,7 @@ import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  *   ./mvnw -pl kvstore/state -am test -Dtest=ModelTest -Dstate.seed=4711 -Dstate.runs=1
  * </pre>
  */
+@Tag("long")
 class ModelTest {
   /** Enough for every kind of outcome. */
   private static final int COVERING_RUNS = 40;

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -224,6 +225,7 @@ class HostileMessagesTest {
 
   @ParameterizedTest
   @MethodSource("absurdMessages")
+  @Tag("long")
   void aMessageWithAnAbsurdNumberChangesNothing(Message message) {
     for (NodeId to : MEMBERSHIP.members()) {
       for (NodeId from : List.of(ONE, TWO, STRANGER)) {

@@ -9,6 +9,7 @@ import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LogIndexTest {
@@ -63,6 +64,7 @@ class LogIndexTest {
 
   /** Compares the index with a plain list of entries after the same appends and truncations. */
   @Test
+  @Tag("long")
   void itAgreesWithAPlainListUnderRandomAppendsAndTruncations() {
     for (long seed = 1; seed <= 300; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -3,6 +3,7 @@ package dev.palisade.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  *   ./mvnw -pl raft/core -am test -Dtest=RandomRunsTest -Draft.seed=4711 -Draft.runs=1
  * </pre>
  */
+@Tag("long")
 class RandomRunsTest {
   private static final int RUNS = 700;
   private static final String[] RARE = {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -215,6 +216,7 @@ class DetectorsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {15, 20})
+  @Tag("long")
   void aLeaderStaysIfAllLinksStallAlike(int percent) {
     Random random = new Random(1);
     ring.run(70).weather = (_, _, _) -> random.nextInt(100) < percent ? 210 : 1;

@@ -6,6 +6,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.SwimMessage.State;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ class ProbesTest {
   }
 
   @Test
+  @Tag("long")
   void ofManyMembersItsGroupNamesADeadOneAtOnceAndTheOthersByGossip() {
     int size = Boolean.getBoolean("tests.full") ? 64 : 3 * Groups.MOST_MEMBERS;
     Ring ring = new Ring(size).run(6);

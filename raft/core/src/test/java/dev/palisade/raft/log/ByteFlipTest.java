@@ -88,6 +88,7 @@ class ByteFlipTest {
   }
 
   @Test
+  @Tag("long")
   void damageInSeveralPlacesIsGoneOverAtOnceAndOneAfterTheOther() throws IOException {
     for (int seed = 1; seed <= SEEDS; seed++) {
       FaultDisk random = new FaultDisk();

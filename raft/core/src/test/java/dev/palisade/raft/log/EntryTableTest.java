@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EntryTableTest {
@@ -66,6 +67,7 @@ class EntryTableTest {
   }
 
   @Test
+  @Tag("long")
   void aLongLogTakesTheRoomOfItsEntriesAndNoMoreWhileItGrows() {
     int entries = 3_000_000;
     ThreadMXBean memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();

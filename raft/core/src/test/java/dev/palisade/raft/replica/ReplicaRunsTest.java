@@ -8,12 +8,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random runs of whole replicas, log and actors included. Repeat one with {@code ./mvnw -pl
  * raft/core -am test -Dtest=ReplicaRunsTest -Dseed=N -Dsurefire.failIfNoSpecifiedTests=false}.
  */
+@Tag("long")
 class ReplicaRunsTest {
   private static final int RUNS =
       Integer.getInteger("runs", Boolean.getBoolean("tests.full") ? 150 : 50);

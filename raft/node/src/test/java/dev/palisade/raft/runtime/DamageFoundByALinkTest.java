@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A record of the leader's log is damaged while the leader runs. Only a follower that was away
  * needs it.
  */
+@Tag("long")
 class DamageFoundByALinkTest {
   /** More than the 4 MiB of records that stay in memory. */
   private static final int COMMANDS = Boolean.getBoolean("tests.full") ? 96 : 32;

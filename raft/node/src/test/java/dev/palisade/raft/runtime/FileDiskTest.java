@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -91,6 +92,7 @@ class FileDiskTest {
   }
 
   @Test
+  @Tag("long")
   void oneDirectoryBelongsToOneProcess() throws Exception {
     try (FileDisk disk = FileDisk.open(temp)) {
       // This fails, and must not release the lock.

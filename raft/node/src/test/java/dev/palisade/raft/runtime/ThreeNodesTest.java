@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class ThreeNodesTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void whatTheLeaderTakesReachesEveryNodeInOrder() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       NodeId leader = cluster.awaitLeader();
@@ -67,6 +69,7 @@ class ThreeNodesTest {
   }
 
   @Test
+  @Tag("long")
   void everyNodeCountsTheBytesToAndFromItsPeers() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       cluster.propose("x".repeat(PAYLOAD_BYTES));
@@ -91,6 +94,7 @@ class ThreeNodesTest {
   }
 
   @Test
+  @Tag("long")
   void anotherNodeTakesOverWhenTheLeaderStopsAndTheOldOneCatchesUp() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       NodeId first = cluster.awaitLeader();
@@ -108,6 +112,7 @@ class ThreeNodesTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeFarBehindIsFedFromTheDisk() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       NodeId leader = cluster.awaitLeader();
@@ -127,6 +132,7 @@ class ThreeNodesTest {
   }
 
   @Test
+  @Tag("long")
   void aLeaderHandsOverWhenAsked() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       NodeId leader = cluster.awaitLeader();

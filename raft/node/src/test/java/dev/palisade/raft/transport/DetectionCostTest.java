@@ -14,9 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames of detectors that exchange them for twenty simulated seconds. */
+@Tag("long")
 class DetectionCostTest {
   private static final Sample IDLE =
       new Sample(false, Work.NONE, Work.NONE, Work.NONE, 0, new TreeMap<>());

@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ class EarlyPeerTest {
   }
 
   @Test
+  @Tag("long")
   void itGetsNoMessageUntilItRunsALaterProgram() throws Exception {
     findOutThatItIsEarly();
     int streams = peer.heartbeatStreams();

@@ -35,6 +35,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class PeerLinkTest {
   }
 
   @Test
+  @Tag("long")
   void aConnectionServesFourTimesAsLongAsItTookToOpen() {
     Duration opening = Duration.ofMillis(400);
     peer.beforeGreeting =
@@ -240,6 +242,7 @@ class PeerLinkTest {
   }
 
   @Test
+  @Tag("long")
   void itsStateSaysSinceWhenThereIsALinkOrWhyThereIsNone() {
     PeerLink link = link(channel());
     assertThat(link.state()).matches("no link for \\d+ ms");

@@ -29,10 +29,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a link behaves if its peer accepts everything and never answers. */
+@Tag("long")
 class SilentPeerTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId PEER = new NodeId(2);

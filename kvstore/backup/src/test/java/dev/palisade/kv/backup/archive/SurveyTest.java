@@ -14,11 +14,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which moments an archive is said to restore. */
 class SurveyTest {
   @Test
+  @Tag("long")
   void aLongLogIsListedInPages() throws IOException {
     long end = Long.getLong("archive.days", 2) * DAY;
     LongArchive archive = new LongArchive(end);

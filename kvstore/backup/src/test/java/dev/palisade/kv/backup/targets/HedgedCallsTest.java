@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ class HedgedCallsTest {
   }
 
   @Test
+  @Tag("long")
   void aCallThatMakesProgressHasNoDeadline() throws Exception {
     HedgedCalls calls = new HedgedCalls(Duration.ofMillis(1), Duration.ofSeconds(3));
     long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();

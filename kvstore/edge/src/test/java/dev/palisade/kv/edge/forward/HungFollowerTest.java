@@ -10,6 +10,7 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What piles up at a follower whose disk hangs has a limit, and drains. */
@@ -18,6 +19,7 @@ class HungFollowerTest {
   private final Node hung = cluster.followers().getFirst();
 
   @Test
+  @Tag("long")
   void newLeadersAddNoEntriesBeyondItsLimit() {
     long before = hung.replica.status().lastIndex();
     hung.syncs = false;

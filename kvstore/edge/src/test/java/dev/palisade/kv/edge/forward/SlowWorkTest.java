@@ -9,6 +9,7 @@ import dev.palisade.kv.edge.forward.ThreeNodes.Node;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,6 +126,7 @@ class SlowWorkTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void aCompactionSucceedsOnceItIsSweptOrHalfOfItsTimeIsOver(boolean sweeps) throws IOException {
     Call compaction = beginCompaction();
     leader.applies = sweeps;

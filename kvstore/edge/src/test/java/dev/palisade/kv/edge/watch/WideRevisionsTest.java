@@ -22,6 +22,7 @@ import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.proto.kv.WatchRequest;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -275,6 +276,7 @@ class WideRevisionsTest {
   }
 
   @Test
+  @Tag("long")
   void watchesOfSingleKeysShareTheirReads() throws IOException {
     OneNode usual = OneNode.leading();
     TestClient writer = new TestClient(usual);

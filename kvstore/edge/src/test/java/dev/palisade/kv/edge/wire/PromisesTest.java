@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
 /** Holds a node to the comments of kv.proto. The head of promises.txt explains its format. */
+@Tag("long")
 class PromisesTest {
   private static final Pattern NAME = Pattern.compile("\\$(\\w+)");
   private static final Pattern REPETITION = Pattern.compile("\\[(\\d+) x ([^]]*)]");

@@ -23,6 +23,7 @@ import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import java.io.IOException;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +51,7 @@ class JsonTranscoderTest {
 
   @ParameterizedTest
   @MethodSource("answers")
+  @Tag("long")
   void everyAnswerIsWrittenAsProtobufWritesItWhereverItIsCut(Descriptor type) throws IOException {
     for (int seed = 0; seed < 50; seed++) {
       Random random = new Random(seed);

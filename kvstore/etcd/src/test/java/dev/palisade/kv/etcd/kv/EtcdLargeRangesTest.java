@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -77,6 +78,7 @@ class EtcdLargeRangesTest {
   }
 
   @Test
+  @Tag("long")
   void aPageOfManySmallKeysEndsAtItsLimit() {
     for (int first = 100_000; first < 122_000; first += 125) {
       var puts = txn();
@@ -162,6 +164,7 @@ class EtcdLargeRangesTest {
 
   /** Whole steps of these reads pass only keys beyond the limit, or of a later revision. */
   @Test
+  @Tag("long")
   void thePieceThatFillsAPageIsTheLastAndNoneBeforeItIsEmpty() {
     List.of("pods/a1", "pods/a2", "pods/z1", "pods/z2").forEach(key -> kv.put(large(key)));
     long before = kv.put(put("pods/z3", "").build()).getHeader().getRevision();

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EtcdLeasesTest {
@@ -84,6 +85,7 @@ class EtcdLeasesTest {
   }
 
   @Test
+  @Tag("long")
   void manyListsAtOnceLeaveInPiecesAndEachCallerGetsAllLeases() {
     OneEtcdNode small =
         new OneEtcdNode(ClientLimits.STANDARD.with(new ClientLimits.LongAnswers(4, 4 << 10)));

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -30,6 +31,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 /** The starter in a context of Spring, with a node. */
 @Palisade(nodes = 1)
 @Timeout(180)
+@Tag("long")
 class PalisadeStarterIT {
   private final TestCluster cluster;
 

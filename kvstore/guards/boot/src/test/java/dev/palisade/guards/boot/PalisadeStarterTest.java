@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -36,6 +37,7 @@ class PalisadeStarterTest {
   }
 
   @Test
+  @Tag("long")
   void anSslBundleIsTheIdentityOfTheClient(@TempDir Path folder) throws IOException {
     CertificateFolder certificates = new CertificateFolder(folder, Duration.ofDays(30));
     certificates.create(7);

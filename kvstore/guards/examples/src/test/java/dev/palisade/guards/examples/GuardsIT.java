@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Palisade(nodes = 1)
 @Timeout(180)
+@Tag("long")
 class GuardsIT {
   /** What an example prints; other lines are the logs of libraries. */
   private static final Pattern PRINTED =

@@ -38,6 +38,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -245,6 +246,7 @@ final class RequestGuardTest {
 
   /** The service sleeps after it has admitted the call, and the next holder writes meanwhile. */
   @Test
+  @Tag("long")
   void aGrpcCallThatWasAdmittedBeforeTheNextHoldersDoesNotWriteAfterIt() throws Exception {
     AtomicInteger written = new AtomicInteger();
     try (TokenMarks marks = new TokenMarks(file())) {

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ class EtcdImportTest {
   }
 
   @Test
+  @Tag("long")
   void aWideRevisionIsReadAndCompactedLikeOneOfOurs() throws IOException {
     int keys = 10_300;
     for (int i = 0; i < keys; i++) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EtcdPagesTest {
@@ -35,6 +36,7 @@ class EtcdPagesTest {
   }
 
   @Test
+  @Tag("long")
   void etcdNeitherCountsAllKeysForEachPageNorBuildsLargeAnswers() {
     fill("/registry/events/", 100_000, 20);
     fill("/registry/secrets/", 600, 500_000);

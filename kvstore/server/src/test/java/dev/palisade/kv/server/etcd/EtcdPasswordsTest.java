@@ -82,6 +82,7 @@ class EtcdPasswordsTest {
   }
 
   @Test
+  @Tag("long")
   void aUserWithoutAPasswordStaysWithout(@TempDir Path directory) throws Exception {
     try (EtcdCluster cluster = new EtcdCluster(directory, 1, Map.of("bcrypt-cost", "4"))) {
       Channel channel = cluster.channel();

@@ -63,6 +63,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,6 +162,7 @@ class EtcdRolesTest {
   @Test
   void aUserWithoutARoleSeesTheMembersAndGrantsLeasesButAdministersNothing() throws Exception {
     users.add("idle");
+    expect(OK, "app", KVGrpc.getPutMethod(), "{key: <app/1>}"); // So that revision 2 exists.
 
     expect(OK, "idle", ClusterGrpc.getMemberListMethod(), "{}");
     expect(OK, "idle", MaintenanceGrpc.getAlarmMethod(), "{}");
@@ -190,6 +192,7 @@ class EtcdRolesTest {
   }
 
   @Test
+  @Tag("long")
   void cve202644283PreviousValuesAndLeasesInTransactionsAreChecked() throws Exception {
     users.add("blind", permission(WRITE, "app/", "app0"));
     String put = "{key: <app/3>, %s}";

@@ -52,6 +52,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -218,6 +219,7 @@ class EtcdServicesTest {
   }
 
   @Test
+  @Tag("long")
   void theLargestValueComesBackInEveryWay() {
     String value = "v".repeat(10_400_000);
     kv.put(put("largest/a", value).build());

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class EtcdSnapshotFilesTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("long")
   void aSaveShowsOneMomentAndAClientThatStallsOrLeavesHoldsNothingUp() throws Exception {
     try (EtcdCluster cluster = new EtcdCluster(folder, 1, SETTINGS)) {
       NodeId node = cluster.nodes().leader();
@@ -98,6 +100,7 @@ class EtcdSnapshotFilesTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeWithoutAQuorumSavesItsOwnState() throws Exception {
     try (EtcdCluster cluster = new EtcdCluster(folder, 2, SETTINGS)) {
       NodeId leader = cluster.nodes().leader();

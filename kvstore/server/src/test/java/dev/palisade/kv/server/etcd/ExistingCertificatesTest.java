@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class ExistingCertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void hostsNameThePeersAndCommonNamesTheUsers() throws Exception {
     settings.putAll(
         Map.of(
@@ -106,6 +108,7 @@ class ExistingCertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void tlsThatOnlyEncryptsServesEverybodyUntilThereAreUsers() throws Exception {
     settings.keySet().removeIf(key -> key.startsWith("peer-") || key.equals("trusted-ca-file"));
     settings.putAll(

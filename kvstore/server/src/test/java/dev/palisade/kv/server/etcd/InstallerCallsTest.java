@@ -43,6 +43,7 @@ class InstallerCallsTest {
   }
 
   @Test
+  @Tag("long")
   void aLearnerJoinsByItsPeerUrlAndIsNamedWhenItRuns() throws IOException {
     foundAlone();
     MemberAddResponse added = add(a, b, true);

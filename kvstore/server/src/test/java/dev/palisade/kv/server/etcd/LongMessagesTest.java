@@ -45,6 +45,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -106,6 +107,7 @@ class LongMessagesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void callsThatStartTogetherEachGetTheirOwnAnswer(Protocol protocol) throws Exception {
     PausingClient client = client(protocol);
     List<Sent> calls = new ArrayList<>();
@@ -120,6 +122,7 @@ class LongMessagesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aStreamKeepsTheOrderOfShortAndLongMessagesAlsoIfItIsCompressed(Protocol protocol)
       throws Exception {
     List<WatchResponse> all =
@@ -197,6 +200,7 @@ class LongMessagesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aClientThatStopsReadingHoldsLittleAndLosesOnlyThatCall(Protocol protocol) throws Exception {
     PausingClient client = client(protocol);
     Source source = Source.longest();
@@ -258,6 +262,7 @@ class LongMessagesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"GRPC", "HTTP_1", "HTTP_2_WITH_TLS"})
+  @Tag("long")
   void aDeadlineFreesTheSource(Protocol protocol) throws Exception {
     PausingClient client = client(protocol);
     assertItGoesOn(client, protocol);

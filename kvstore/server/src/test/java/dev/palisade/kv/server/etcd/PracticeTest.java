@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class PracticeTest {
   private final AtomicInteger canaries = new AtomicInteger();
 
   @Test
+  @Tag("long")
   void aQuietNodeMakesAllItsCallsOverTls(@TempDir Path folder) throws IOException {
     CertificateFolder certificates =
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));

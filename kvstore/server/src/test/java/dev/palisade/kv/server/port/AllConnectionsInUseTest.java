@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose connections all have a watch or a lease, over real sockets to both ports. */
 @Timeout(300)
+@Tag("long")
 class AllConnectionsInUseTest {
   private static final NodeId NODE = new NodeId(1);
   private static final int CONNECTIONS = Boolean.getBoolean("tests.full") ? 2_000 : 64;

@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLParameters;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,7 @@ class HandshakeQueueTest {
   }
 
   @Test
+  @Tag("long")
   void theNewestHelloOfALongQueueIsAnsweredFirst() {
     int count = HandshakeQueue.SHORT_QUEUE + 1;
     List<Channel> clients = connect(count);
@@ -167,6 +169,7 @@ class HandshakeQueueTest {
   }
 
   @Test
+  @Tag("long")
   void clientsThatWaitCannotFillTheMemory() {
     List<Channel> crowd = connect(HandshakeQueue.MOST_LARGE + 1);
     await(() -> tasks.size() == crowd.size());
@@ -183,6 +186,7 @@ class HandshakeQueueTest {
   }
 
   @Test
+  @Tag("long")
   void unfinishedHandshakesCannotFillTheMemoryAndTheLargestEndFirst() {
     int fitting = HandshakeQueue.MOST_PARSED_BYTES / (120 * 256);
     List<Channel> crowd = connect(1);

@@ -46,6 +46,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class HostileClientsTest {
   }
 
   @Test
+  @Tag("long")
   void aBatchBeyondTheLimitEndsItsStreamWhileEarlierOnesAreAnswered() throws Exception {
     try (ServerCluster cluster = cluster("33554432")) {
       NodeId leader = cluster.leader();
@@ -177,6 +179,7 @@ class HostileClientsTest {
   }
 
   @Test
+  @Tag("long")
   void callsThatAreKeptOpenLeaveRoomForThoseOfOthers() throws Exception {
     try (ServerCluster cluster = ServerCluster.ofOne(directory, Map.of("max-open-calls", "4096"))) {
       NodeId leader = cluster.leader();
@@ -207,6 +210,7 @@ class HostileClientsTest {
   }
 
   @Test
+  @Tag("long")
   void aFewBytesThatStandForManyAreRefusedAsTooLarge() throws Exception {
     try (ServerCluster cluster = cluster("33554432")) {
       PutRequest bomb =

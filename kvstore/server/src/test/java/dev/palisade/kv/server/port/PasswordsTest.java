@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -70,6 +71,7 @@ class PasswordsTest {
   }
 
   @Test
+  @Tag("long")
   void aThousandEqualLoginsAtOnceAllSucceed() throws Exception {
     store(ofJdk(ANN.password(), new byte[16], 1)); // The node makes every check equally slow.
 
@@ -79,6 +81,7 @@ class PasswordsTest {
   }
 
   @Test
+  @Tag("long")
   void aResultIsKnownAtOnceUntilTheStoredPasswordChanges() throws Exception {
     assertThat(logIn().get()).isEqualTo(Proof.NOTHING);
     assertThat(passwords.known(ANN)).isEqualTo(Proof.NOTHING);
@@ -95,6 +98,7 @@ class PasswordsTest {
   }
 
   @Test
+  @Tag("long")
   void aHashOfEtcdWorksBesideOurOwn() throws Exception {
     var ofEtcd =
         new Credential.Bcrypt(1, "$2a$10$GYv7MYx9X3jWipL9p7vVLuKweAWfQi0pYdZqw0yHhY5q2Jv6XkENG");
@@ -111,6 +115,7 @@ class PasswordsTest {
   }
 
   @Test
+  @Tag("long")
   void bcryptHashesOnlyPasswordsThatItReadsWhole() throws Exception {
     Passwords cheap = new Passwords(jobs, () -> policy, Runnable::run, 4);
     for (int bytes : List.of(72, 73)) {

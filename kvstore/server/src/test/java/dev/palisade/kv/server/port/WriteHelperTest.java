@@ -18,12 +18,14 @@ import java.net.SocketAddress;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes to a real socket from a thread with a long backlog. */
 @Timeout(120)
+@Tag("long")
 class WriteHelperTest {
   private static final int WRITES = 10;
   private static final int WRITE_BYTES = 200_003;

@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class AnyNodeTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void aFollowerServesTheLargestWriteAndTheActionsOfOperators() throws Exception {
     try (ServerCluster cluster = start()) {
       NodeId follower = cluster.follower();

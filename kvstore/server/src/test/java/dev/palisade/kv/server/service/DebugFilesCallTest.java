@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever asks for debug files again and again gets them once. */
+@Tag("long")
 class DebugFilesCallTest {
   /** A caller that reads when the test says so. */
   private static final class Caller extends ServerCallStreamObserver<CollectResponse> {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class HistoryKeptTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void aClusterKeepsTheHistoryThatItIsToKeepAndNoMore() throws Exception {
     Map<String, String> settings = Map.of("keep-revisions", "20");
     try (ServerCluster cluster = ServerCluster.ofTwo(directory, settings)) {

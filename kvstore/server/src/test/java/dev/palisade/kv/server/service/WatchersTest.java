@@ -31,10 +31,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches over real connections. */
+@Tag("long")
 class WatchersTest {
   /** After this time, a node may close the connection of a client that reads nothing. */
   private static final Duration STALLED = Duration.ofSeconds(15);

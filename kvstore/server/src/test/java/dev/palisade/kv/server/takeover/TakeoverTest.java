@@ -47,6 +47,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,7 @@ class TakeoverTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"b", "c"})
+  @Tag("long")
   void aMemberWithAnotherKeyStopsTheMoveWhoeverConverts(String odd) throws Exception {
     Path database = folder("killed/" + odd).database();
     Files.writeString(
@@ -198,6 +200,7 @@ class TakeoverTest {
   }
 
   @Test
+  @Tag("long")
   void restoredMembersConvertAloneAndKnowTheNewCluster() throws Exception {
     rounds(3, "restored/a", "restored/b");
 

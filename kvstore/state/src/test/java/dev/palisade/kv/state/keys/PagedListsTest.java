@@ -40,6 +40,7 @@ import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,7 @@ class PagedListsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @Tag("long")
   void everyPageHasTheKeysAndTheCountOfItsRevision(int seed) {
     Random random = new Random(seed);
     String padding = seed == 3 ? "k".repeat(4_000) : ""; // So that marks become rarer.
@@ -182,6 +184,7 @@ class PagedListsTest {
     "1, ASCENDING, 1",
     "1, DESCENDING, 0"
   })
+  @Tag("long")
   void aListInPiecesReadsEachValueAboutOnce(int limit, Direction direction, int revisionsBack) {
     int keys = 7_500;
     fill(keys, 2_000);
@@ -228,6 +231,7 @@ class PagedListsTest {
   }
 
   @Test
+  @Tag("long")
   void countsAreRightInAnyOrderOfRangesAndRevisions() {
     Random random = new Random(1);
     TreeMap<Long, TreeSet<String>> past = new TreeMap<>();

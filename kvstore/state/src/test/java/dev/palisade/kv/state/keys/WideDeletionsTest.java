@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,7 @@ class WideDeletionsTest {
   /** Deletions overlap each other and puts, in one batch and one command; a quota refuses some. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 5})
+  @Tag("long")
   void piecesChangeNoOutcomeAndNoHash(int pieceKeys) {
     Random random = new Random(pieceKeys);
     TestMachine inPieces = new TestMachine().atLevel(FeatureLevel.ANY_SIZE);

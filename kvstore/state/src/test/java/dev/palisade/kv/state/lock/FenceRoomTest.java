@@ -20,6 +20,7 @@ import dev.palisade.raft.FeatureLevel;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fences that nobody needs make room for new ones, and their tokens stay refused. */
@@ -150,6 +151,7 @@ class FenceRoomTest {
 
   /** What a machine remembers of its last search must not change what it forgets. */
   @Test
+  @Tag("long")
   void aMachineThatRestartsBeforeEveryCommandForgetsTheSameFences() {
     TestMachine running = withRoomFor(60).draining();
     TestMachine restarting = withRoomFor(60).draining();

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ class PrefixTreeTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  @Tag("long")
   void aSmallStoreIsExactWhateverItsKeys(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<String> parts = List.of("a", "b/", "/", "\0", "ÿ", "c/", "x".repeat(1_024));
@@ -86,6 +88,7 @@ class PrefixTreeTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seedsOfLargeTrees")
+  @Tag("long")
   void largePrefixesAreWithinTenPerCentAmongManySmallOnes(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 10_000; i++) {
@@ -147,6 +150,7 @@ class PrefixTreeTest {
   }
 
   @Test
+  @Tag("long")
   void aMillionDistinctPrefixesNeitherFillTheMemoryNorHideALeak() {
     GrowingPrefixes growing = new GrowingPrefixes(new byte[0]);
     int mostNodes = 0;
