@@ -1,6 +1,6 @@
 // Package fencedlock is a lock whose writes the store refuses once the lock is lost.
 //
-// Copy this file into your project. It needs Go 1.21 and etcd's client 3.5.
+// Copy this file into your project. It needs etcd's client 3.5.16, and so Go 1.22.
 //
 //	turn, err := fencedlock.Lock(ctx, client, "locks/payroll", fencedlock.Options{})
 //	if err != nil {
@@ -17,16 +17,32 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )
 
-const retryPause = 250 * time.Millisecond
+const (
+	retryPause  = 250 * time.Millisecond
+	releaseTime = 3 * time.Second
+	slack       = 30 * time.Second // A waiter holds nothing, so it may outlast its clock.
+)
+
+// Refusals, after which a wait ends or goes on. Any other call may have been applied,
+// even with ResourceExhausted: a client says that of a long answer.
+var (
+	final = regexp.MustCompile("^(InvalidArgument|NotFound|PermissionDenied|FailedPrecondition" +
+		"|OutOfRange|Unauthenticated|Unimplemented|ResourceExhausted: " +
+		"(etcdserver: mvcc: database space|trying to send message|gRPC message exceeds))")
+	passing = regexp.MustCompile("^(ResourceExhausted: (etcdserver|palisade): " +
+		"|Unavailable: (etcdserver: no leader|palisade: " +
+		"(.*; use another node|cannot check the login|too many)))")
+)
 
 var (
 	// ErrLockLost means that the turn is over, and that this write was not applied.
@@ -50,8 +66,9 @@ type Turn struct {
 	lease     clientv3.LeaseID
 	token     int64
 	ttl       time.Duration
-	step      time.Duration // Between renewals, and for each attempt.
-	expiry    *time.Timer
+	step      time.Duration // Between renewals.
+	renewed   atomic.Pointer[time.Time]
+	lastTook  atomic.Int64 // The duration of the last attempt.
 	ctx       context.Context
 	cancel    context.CancelCauseFunc
 }
@@ -71,11 +88,13 @@ func Lock(ctx context.Context, client *clientv3.Client, name string, o Options) 
 	}
 	t := &Turn{client: client, name: name, ttl: o.TTL, step: o.TTL / 4}
 	t.ctx, t.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
-	t.expiry = time.AfterFunc(t.ttl, func() { _ = t.end("no answer within its time to live") })
+	now := time.Now()
+	t.renewed.Store(&now)
 	if err := t.acquire(ctx, o.Holder); err != nil {
 		t.Release()
 		return nil, err
 	}
+	go t.expire()
 	return t, nil
 }
 
@@ -106,7 +125,7 @@ func (t *Turn) Write(ctx context.Context, ops ...clientv3.Op) error {
 	switch {
 	case err == nil || errors.Is(err, ErrLockLost):
 		return err
-	case !isRefusal(err):
+	case !is(final, err) && !is(passing, err):
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	case strings.Contains(err.Error(), "palisade: unguarded"): // As after a restore.
 		return t.end(rpctypes.ErrorDesc(err))
@@ -114,15 +133,16 @@ func (t *Turn) Write(ctx context.Context, ops ...clientv3.Op) error {
 	return err
 }
 
-// Release ends the turn. If the store does not answer, its lease expires.
+// Release ends the turn. Without an answer in 3 s, its lease has to expire.
 func (t *Turn) Release() {
 	_ = t.end("it was released")
-	t.expiry.Stop()
-	for began := time.Now(); t.lease != 0 && time.Since(began) < t.ttl; time.Sleep(retryPause) {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), t.step)
-		_, err := t.client.Revoke(ctx, t.lease)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), releaseTime)
+	defer cancel()
+	for ; t.lease != 0 && ctx.Err() == nil; pause(ctx, retryPause) {
+		attempt, cancel := context.WithTimeout(ctx, releaseTime/2)
+		_, err := t.client.Revoke(attempt, t.lease)
 		cancel()
-		if err == nil || isRefusal(err) || t.client.Ctx().Err() != nil {
+		if err == nil || is(final, err) || t.client.Ctx().Err() != nil {
 			return
 		}
 	}
@@ -132,27 +152,25 @@ func (t *Turn) acquire(ctx context.Context, holder string) error {
 	why := "the store did not answer"
 	var trouble error
 	for ctx.Err() == nil && t.ctx.Err() == nil {
-		attempt, cancel := context.WithTimeout(ctx, t.step)
-		answer, err := t.enqueue(attempt, holder)
-		if err == nil {
-			ahead := answer.Responses[1].GetResponseRange().Kvs
-			if len(ahead) == 0 {
-				cancel()
-				return context.Cause(t.ctx)
-			}
-			why = holderIn(answer)
-			t.awaitDeletion(attempt, string(ahead[0].Key), answer)
-		}
-		cancel()
+		answer, err := t.enqueue(ctx, holder)
 		switch {
 		case errors.Is(err, rpctypes.ErrLeaseNotFound):
 			return t.end("its lease has ended")
-		case errors.Is(err, ErrLockLost) || isRefusal(err):
+		case errors.Is(err, ErrLockLost) || is(final, err):
 			return err
 		case err != nil:
 			trouble = err
-			pause(ctx)
+			pause(ctx, retryPause)
+		case len(answer.Responses[1].GetResponseRange().Kvs) > 0:
+			why = holderIn(answer)
+			t.awaitDeletion(ctx, string(answer.Responses[1].GetResponseRange().Kvs[0].Key), answer)
+		case t.left() > t.step:
+			return context.Cause(t.ctx)
+		default:
+			why = "its lease was not renewed in time"
+			pause(ctx, retryPause)
 		}
+		t.endIfSilent(slack)
 	}
 	if ctx.Err() == nil {
 		return errors.Join(context.Cause(t.ctx), trouble)
@@ -165,53 +183,99 @@ func (t *Turn) acquire(ctx context.Context, holder string) error {
 func (t *Turn) enqueue(ctx context.Context, holder string) (*clientv3.TxnResponse, error) {
 	if t.lease == 0 {
 		sent := time.Now()
-		grant, err := t.client.Grant(ctx, int64(t.ttl/time.Second))
+		attempt, done := t.attempt(ctx)
+		grant, err := t.client.Grant(attempt, int64(t.ttl/time.Second))
+		done()
 		if err != nil {
 			return nil, err
 		}
 		t.lease, t.key = grant.ID, fmt.Sprintf("%s/%x", t.name, grant.ID)
-		t.extend(sent)
+		t.renewed.Store(&sent)
+		go t.keep()
 	}
 	if t.token == 0 {
-		put, err := t.client.Put(ctx, t.key, holder, clientv3.WithLease(t.lease), clientv3.WithPrevKV())
+		attempt, done := t.attempt(ctx)
+		put, err := t.client.Put(attempt, t.key, holder, clientv3.WithLease(t.lease), clientv3.WithPrevKV())
+		done()
 		if err != nil {
 			return nil, err
 		}
 		if t.token = put.Header.Revision; put.PrevKv != nil {
 			t.token = put.PrevKv.CreateRevision
 		}
-		go t.keep()
+		go t.watchOwnKey()
 	}
 	ahead := append(clientv3.WithLastCreate(), clientv3.WithMaxCreateRev(t.token-1))
-	return t.fenced(ctx, t.first(), clientv3.OpGet(t.name+"/", ahead...))
+	return t.check(ctx, t.first(), clientv3.OpGet(t.name+"/", ahead...))
 }
 
-func (t *Turn) keep() {
-	for t.ctx.Err() == nil {
-		sent := time.Now()
-		// A release must not cancel these calls: the client would log that as a failure.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), t.step)
-		_, renewal := t.client.KeepAliveOnce(ctx, t.lease)
-		if renewal == nil {
-			t.extend(sent)
-		}
-		if answer, err := t.fenced(ctx); err == nil && renewal == nil {
-			t.awaitDeletion(ctx, t.key, answer)
-		} else {
-			pause(ctx)
-		}
+// attempt limits one call. It grows patient with a slow store, but leaves a node that hangs.
+func (t *Turn) attempt(ctx context.Context) (_ context.Context, done func()) {
+	began, patience := time.Now(), max(t.step, 2*time.Duration(t.lastTook.Load()))
+	ctx, cancel := context.WithTimeout(ctx, min(patience, t.left()+slack))
+	return ctx, func() {
 		cancel()
+		t.lastTook.Store(int64(time.Since(began)))
 	}
 }
 
-// extend leaves a margin: the store counts from a later moment, but its clock may be faster.
-func (t *Turn) extend(sent time.Time) { t.expiry.Reset(t.ttl - t.ttl/100 - time.Since(sent)) }
+// keep lets renewals overlap, because a node may be slow, or may hang.
+func (t *Turn) keep() {
+	for ; t.ctx.Err() == nil; pause(t.ctx, t.step/5) {
+		if time.Since(*t.renewed.Load()) >= t.step {
+			go t.renew()
+		}
+	}
+}
+
+func (t *Turn) renew() {
+	sent := time.Now()
+	// A release must not cancel a call: the client would log that as a failure.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), t.ttl)
+	defer cancel()
+	if _, err := t.client.KeepAliveOnce(ctx, t.lease); err == nil && sent.After(*t.renewed.Load()) {
+		t.renewed.Store(&sent)
+	}
+}
+
+// left has a margin: the store counts from a later moment, but its clock may be faster.
+func (t *Turn) left() time.Duration { return t.ttl - t.ttl/100 - time.Since(*t.renewed.Load()) }
+
+func (t *Turn) expire() {
+	for ; t.ctx.Err() == nil; pause(t.ctx, t.left()) {
+		t.endIfSilent(0)
+	}
+}
+
+func (t *Turn) endIfSilent(slack time.Duration) {
+	if t.left()+slack <= 0 {
+		_ = t.end("no answer within its time to live")
+	}
+}
+
+func (t *Turn) watchOwnKey() {
+	for ctx := context.WithoutCancel(t.ctx); t.ctx.Err() == nil; {
+		if answer, err := t.check(ctx); err == nil {
+			t.awaitDeletion(ctx, t.key, answer)
+		} else {
+			pause(t.ctx, retryPause)
+		}
+	}
+}
 
 // awaitDeletion may return early. Callers read again, so a watch may break.
 func (t *Turn) awaitDeletion(ctx context.Context, key string, seen *clientv3.TxnResponse) {
+	ctx, cancel := context.WithTimeout(ctx, t.step)
+	defer cancel()
 	if answer := <-t.client.Watch(ctx, key, clientv3.WithRev(seen.Header.Revision+1)); len(answer.Events) == 0 {
-		pause(ctx)
+		pause(ctx, retryPause)
 	}
+}
+
+func (t *Turn) check(ctx context.Context, reads ...clientv3.Op) (*clientv3.TxnResponse, error) {
+	ctx, done := t.attempt(ctx)
+	defer done()
+	return t.fenced(ctx, reads...)
 }
 
 func (t *Turn) fenced(ctx context.Context, ops ...clientv3.Op) (*clientv3.TxnResponse, error) {
@@ -244,20 +308,17 @@ func holderIn(answer *clientv3.TxnResponse) string {
 	return fmt.Sprintf("%s holds it with token %d", name, keys[0].CreateRevision)
 }
 
-// isRefusal is false if the call may have been applied.
-func isRefusal(err error) bool {
+func is(refusal *regexp.Regexp, err error) bool {
 	code := status.Code(err)
 	if known := (rpctypes.EtcdError{}); errors.As(err, &known) {
 		code = known.Code()
 	}
-	return code == codes.InvalidArgument || code == codes.NotFound || code == codes.PermissionDenied ||
-		code == codes.FailedPrecondition || code == codes.OutOfRange || code == codes.Unauthenticated ||
-		code == codes.Unimplemented
+	return err != nil && refusal.MatchString(code.String()+": "+rpctypes.ErrorDesc(err))
 }
 
-func pause(ctx context.Context) {
+func pause(ctx context.Context, length time.Duration) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(retryPause):
+	case <-time.After(length):
 	}
 }

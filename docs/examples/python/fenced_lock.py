@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import math
 import os
+import re
 import socket
 from threading import Event, Thread
 from time import monotonic, sleep
@@ -21,10 +22,18 @@ from etcd3 import Etcd3Client, etcdrpc, transactions  # type: ignore
 from grpc import RpcError  # type: ignore
 
 _RETRY_SECONDS = 0.25
-# After any other status, the call may have been applied.
-_REFUSALS = {"INVALID_ARGUMENT", "NOT_FOUND", "PERMISSION_DENIED",
-             "FAILED_PRECONDITION", "OUT_OF_RANGE", "UNAUTHENTICATED",
-             "UNIMPLEMENTED"}
+_BRIEF_SECONDS = 3  # The most for a release, and the least for a wait's calls.
+_SLACK_SECONDS = 30  # A waiter holds nothing, so it may outlast its clock.
+# Refusals, after which a wait ends or goes on. Any other call may have been
+# applied, even with RESOURCE_EXHAUSTED: a client says that of a long answer.
+_FINAL = re.compile(
+    "INVALID_ARGUMENT|NOT_FOUND|PERMISSION_DENIED|FAILED_PRECONDITION"
+    "|OUT_OF_RANGE|UNAUTHENTICATED|UNIMPLEMENTED|RESOURCE_EXHAUSTED: "
+    "(etcdserver: mvcc: database space|Sent message|gRPC message exceeds)")
+_PASSING = re.compile(
+    "RESOURCE_EXHAUSTED: (etcdserver|palisade): "
+    "|UNAVAILABLE: (etcdserver: no leader|palisade: "
+    "(.*; use another node|cannot check the login|too many))")
 
 
 class LockLost(Exception):
@@ -55,22 +64,30 @@ def lock(client: Etcd3Client, name: str, *, ttl: int = 10,
 
 
 class Turn:
-    """One holding of a lock, as lock() returns it. Threads may share it."""
+    """One holding of a lock. Threads may share it, but processes may not."""
 
     def __init__(self, client: Etcd3Client, name: str, ttl: int) -> None:
-        self.lost = Event()  # Set when the lock is lost or released.
         self.reason = ""  # Why `lost` is set.
+        self._lost = Event()
         self._client, self._name, self._ttl = client, name, ttl
         self._lease, self._key, self._token = 0, b"", 0
-        self._step = ttl / 4  # Between renewals, and for each attempt.
-        self._deadline = monotonic() + ttl * 0.99
-        self._trouble = ""
+        self._step = ttl / 4  # Between renewals.
+        self._renewed, self._trouble = monotonic(), ""
+        self._last_call_took, self._calls_end = 0.0, math.inf
+        self._pid = vars(client).setdefault("_fenced_lock_pid", os.getpid())
+        self._refuse_a_fork()
 
     def __enter__(self) -> Turn:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.release()
+
+    @property
+    def lost(self) -> Event:
+        """Set when the lock is lost or released."""
+        self._refuse_a_fork()
+        return self._lost
 
     @property
     def token(self) -> int:
@@ -85,13 +102,14 @@ class Turn:
 
     def write(self, *ops: transactions.Put | transactions.Delete) -> None:
         """Apply all operations or none. They are sent at most once."""
+        self._refuse_a_fork()
         request = self._fenced(self._client._ops_to_requests(ops))
         try:
             self._proven(self._client.kvstub.Txn(
                 request, self._ttl, self._client.metadata,
                 wait_for_ready=True))
         except RpcError as error:
-            if error.code().name not in _REFUSALS:
+            if not _is(_FINAL, error) and not _is(_PASSING, error):
                 raise UnknownOutcome("the write may or may not be applied: "
                                      f"{error.details()}") from error
             if "palisade: unguarded" in error.details():  # As after a restore.
@@ -99,42 +117,51 @@ class Turn:
             raise
 
     def release(self) -> None:
-        """End the turn. If the store does not answer, its lease expires."""
+        """End the turn. Without an answer in 3 s, its lease has to expire."""
+        if os.getpid() != self._pid:
+            return  # A child that leaves `with` must not end the turn.
         self._end("it was released")
-        while self._lease:
+        give_up = monotonic() + _BRIEF_SECONDS
+        while self._lease and (left := give_up - monotonic()) > 0:
             try:
-                self._call(self._client.leasestub.LeaseRevoke,
-                           etcdrpc.LeaseRevokeRequest(ID=self._lease))
+                self._client.leasestub.LeaseRevoke(
+                    etcdrpc.LeaseRevokeRequest(ID=self._lease),
+                    min(left, _BRIEF_SECONDS / 2), self._client.metadata)
                 return
             except RpcError as error:
-                if error.code().name in _REFUSALS or self._left() <= 0:
+                if _is(_FINAL, error):
                     return
                 sleep(_RETRY_SECONDS)
 
     def _acquire(self, holder: str, wait: float) -> None:
         give_up = monotonic() + wait
-        Thread(target=self._expire, daemon=True).start()
-        while not self.lost.is_set():
+        self._calls_end = monotonic() + max(wait, _BRIEF_SECONDS)
+        while not self._lost.is_set():
             try:
                 if not self._token:
                     self._enqueue(holder)
-                    Thread(target=self._keep, daemon=True).start()
                 answer = self._check(self._queue("ASCEND"),
                                      self._queue("DESCEND", self._token - 1))
-                why = _holder(answer)
                 if ahead := answer.responses[1].response_range.kvs:
+                    why = _holder(answer)
                     self._await_deletion(ahead[0].key, answer, give_up)
-                elif self._left() > 0 and not self.lost.is_set():
+                elif self._left() > self._step and not self._lost.is_set():
+                    self._calls_end = math.inf
+                    Thread(target=self._expire, daemon=True).start()
                     return
+                else:
+                    why = "its lease was not renewed in time"
+                    sleep(_RETRY_SECONDS)
             except RpcError as error:
                 if error.code().name == "NOT_FOUND":
                     raise self._end("its lease has ended") from error
-                if error.code().name in _REFUSALS:
+                if _is(_FINAL, error):
                     raise
                 why = error.details()
                 self._back_off(error)
             if monotonic() >= give_up:
                 raise LockTimeout(f"gave up on lock '{self._name}': {why}")
+            self._end_if_silent(_SLACK_SECONDS)
         raise LockLost(self.reason)
 
     def _enqueue(self, holder: str) -> None:
@@ -145,37 +172,52 @@ class Turn:
                 self._client.leasestub.LeaseGrant,
                 etcdrpc.LeaseGrantRequest(TTL=self._ttl)).ID
             self._key = f"{self._name}/{self._lease:x}".encode()
-            self._extend(sent)
+            self._renewed, self._trouble = sent, ""
+            Thread(target=self._keep, daemon=True).start()
         put = {"key": self._key, "value": holder.encode(),
                "lease": self._lease, "prev_kv": True}
         answer = self._call(self._client.kvstub.Put, etcdrpc.PutRequest(**put))
         self._token = answer.prev_kv.create_revision or answer.header.revision
+        Thread(target=self._watch_own_key, daemon=True).start()
 
     def _keep(self) -> None:
-        renewal = [etcdrpc.LeaseKeepAliveRequest(ID=self._lease)]
-        while not self.lost.is_set():
-            sent = monotonic()
+        """Renewals overlap, because a node may be slow, or may hang."""
+        while not self._lost.is_set():
+            if monotonic() - self._renewed >= self._step:
+                Thread(target=self._renew, daemon=True).start()
+            self._lost.wait(self._step / 5)
+
+    def _renew(self) -> None:
+        sent = monotonic()
+        try:
+            for answer in self._client.leasestub.LeaseKeepAlive(
+                    iter([etcdrpc.LeaseKeepAliveRequest(ID=self._lease)]),
+                    self._ttl, self._client.metadata):
+                if answer.TTL > 0 and sent > self._renewed:
+                    self._renewed, self._trouble = sent, ""
+        except RpcError as error:
+            self._back_off(error)
+        except ValueError as closed_client:
+            self._end(str(closed_client))
+
+    def _expire(self) -> None:
+        while not self._lost.wait(self._left()):
+            self._end_if_silent(0)
+
+    def _end_if_silent(self, slack: float) -> None:
+        if self._left() + slack <= 0:
+            self._end(f"no answer within its time to live{self._trouble}")
+
+    def _watch_own_key(self) -> None:
+        while not self._lost.is_set():
             try:
-                renew = self._client.leasestub.LeaseKeepAlive
-                if any(a.TTL > 0 for a in self._call(renew, iter(renewal))):
-                    self._extend(sent)
-                answer = self._check()
-                self._await_deletion(self._key, answer, sent + self._step)
+                self._await_deletion(self._key, self._check(), math.inf)
             except RpcError as error:
                 self._back_off(error)
             except LockLost:
                 return
             except ValueError as closed_client:
                 self._end(str(closed_client))
-
-    def _extend(self, sent: float) -> None:
-        # The store counts from a later moment, but its clock may be faster.
-        self._deadline, self._trouble = sent + self._ttl * 0.99, ""
-
-    def _expire(self) -> None:
-        while not self.lost.wait(self._left()):
-            if self._left() <= 0:
-                self._end(f"no answer within its time to live{self._trouble}")
 
     def _await_deletion(self, key: bytes, seen: Any, until: float) -> None:
         """May return early. Callers read again, so a watch may break."""
@@ -219,20 +261,40 @@ class Turn:
             sort_target="CREATE", sort_order=order, max_create_revision=up_to))
 
     def _call(self, method: Any, request: object) -> Any:
-        return method(request, self._step, self._client.metadata)
+        """Grows patient with a slow store, but leaves a node that hangs."""
+        began = monotonic()
+        timeout = min(max(self._step, 2 * self._last_call_took),
+                      self._calls_end - began, self._left() + _SLACK_SECONDS)
+        try:
+            return method(request, timeout, self._client.metadata)
+        finally:
+            self._last_call_took = monotonic() - began
 
     def _back_off(self, error: RpcError) -> None:
         self._trouble = f" ({error.details()})"
         sleep(_RETRY_SECONDS)
 
     def _left(self) -> float:
-        return self._deadline - monotonic()
+        # The store counts from a later moment, but its clock may be faster.
+        return self._renewed + self._ttl * 0.99 - monotonic()
+
+    def _refuse_a_fork(self) -> None:
+        # Neither gRPC nor the threads that set `lost` survive a fork.
+        if os.getpid() != self._pid:
+            raise RuntimeError(
+                f"cannot use lock '{self._name}' after a fork: its client "
+                f"belongs to process {self._pid}; write there, or spawn a "
+                "process with a client and a lock of its own")
 
     def _end(self, why: str) -> LockLost:
         message = f"lock '{self._name}' is lost, stop working: {why}"
         self.reason = self.reason or message
-        self.lost.set()
+        self._lost.set()
         return LockLost(message)
+
+
+def _is(refusal: re.Pattern[str], error: RpcError) -> bool:
+    return bool(refusal.match(f"{error.code().name}: {error.details()}"))
 
 
 def _holder(answer: Any) -> str:

@@ -11,12 +11,18 @@ import dev.palisade.client.KeyRange;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.harness.net.Programs;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.etcd.auth.AuthError;
+import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.system.ProcessCluster;
 import dev.palisade.system.differential.RealEtcd;
 import dev.palisade.tls.TlsFolder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -181,8 +187,141 @@ class FencedWorkersIT {
 
     assertThat(worker.ask("b lock locks/payroll 1000 3"))
         .startsWith("timeout gave up on lock 'locks/payroll': a holds it with token " + token);
+    await("its lease ends").atMost(PATIENCE).until(() -> client.leases().list().size() == 1);
     assertThat(queue()).map(KeyValue::createRevision).containsExactly(token);
-    assertThat(client.leases().list()).hasSize(1);
+  }
+
+  /** Go's wait is a context, which allows no call once it has ended. */
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"PYTHON", "NODE"})
+  void aWaitOfZeroTakesAFreeLock(Language language) throws Exception {
+    Worker worker = worker(language);
+
+    await("a try succeeds")
+        .atMost(PATIENCE)
+        .until(() -> worker.ask("a lock locks/payroll 10 0").startsWith("token "));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void aSilentStoreHoldsUpNoWaitNoReleaseAndNoExit(Language language) throws Exception {
+    MutingRelay relay = closeLater(new MutingRelay(address()));
+    Worker worker = worker(project(language), relay.addresses());
+    lock(worker, "a", LONG_TTL);
+    worker.send("queued lock locks/payroll 1000 10");
+    awaitPlaceAfter(1);
+
+    relay.mute();
+
+    assertThat(worker.answer()).startsWith("timeout ");
+    assertThat(worker.ask("unheard lock locks/payroll 1000 1")).startsWith("timeout ");
+    worker.does("a release");
+    worker.finish();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void answersThatTakeOverAQuarterOfTheTimeToLiveCostNoLock(Language language) throws Exception {
+    MutingRelay relay = closeLater(new MutingRelay(address(), Duration.ofMillis(3_200)));
+    Worker worker = worker(project(language), relay.addresses());
+
+    lock(worker, "a", 12);
+
+    worker.does("a work 13");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void aGrantMayTakeLongerThanTheTimeToLive(Language language) throws Exception {
+    MutingRelay relay = closeLater(new MutingRelay(address()));
+    Worker worker = worker(project(language), relay.addresses());
+    relay.mute();
+    askForTheLock(worker, "a", SHORT_TTL);
+    Worker impatient = worker(project(language), relay.addresses());
+    assertThat(impatient.ask("b lock other 5 7")).startsWith("timeout ");
+
+    relay.reconnect();
+
+    assertThat(worker.token()).isPositive();
+    worker.does("a put payroll/state done");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void onlyWhatWasCertainlyNotAppliedIsARefusal(Language language) throws Exception {
+    RefusingStore refusing = closeLater(new RefusingStore());
+    Worker worker = worker(project(language), refusing.addresses());
+    StatusRuntimeException full = EtcdErrors.of(WireErrors.diskFull("it is full", 60_000));
+    List<StatusRuntimeException> passing =
+        List.of(
+            EtcdErrors.of(WireErrors.overloaded("it is busy")),
+            EtcdErrors.own(Status.RESOURCE_EXHAUSTED, "all connections are in use"),
+            EtcdErrors.noLeader(),
+            EtcdErrors.of(WireErrors.stopping()),
+            EtcdErrors.of(WireErrors.repairing()),
+            AuthError.tooManyPasswords());
+    List<StatusRuntimeException> unclear =
+        List.of(
+            EtcdErrors.timedOut(),
+            EtcdErrors.own(Status.UNAVAILABLE, "the client read nothing of a message"),
+            Status.RESOURCE_EXHAUSTED
+                .withDescription("Received message larger than max (5 vs. 4)")
+                .asRuntimeException());
+
+    refusing.failNextPut(full);
+    assertThat(worker.ask("a lock locks/payroll 1000 1000")).matches("error .*space exceeded.*");
+    passing.forEach(refusing::failNextPut);
+    unclear.forEach(refusing::failNextPut);
+    lock(worker, "a", LONG_TTL);
+
+    assertWritesEndAs("error", List.of(full), refusing, worker);
+    assertWritesEndAs("error", passing, refusing, worker);
+    assertWritesEndAs("unknown", unclear, refusing, worker);
+    worker.does("a put payroll/state done");
+  }
+
+  private static void assertWritesEndAs(
+      String kind, List<StatusRuntimeException> failures, RefusingStore refusing, Worker worker)
+      throws IOException {
+    for (StatusRuntimeException each : failures) {
+      refusing.failNextPut(each);
+      assertThat(worker.ask("a put payroll/state refused"))
+          .startsWith(kind)
+          .contains(each.getStatus().getDescription());
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void turnsThatAreNotReleasedLetTheirProcessExit(Language language) throws Exception {
+    Worker worker = worker(language);
+    lock(worker, "a", SHORT_TTL);
+    worker.does("a work 1");
+    assertThat(worker.ask("b lock other 1000 1000")).startsWith("token ");
+
+    worker.finish();
+
+    await("the lock is free").atMost(PATIENCE).until(() -> queue().isEmpty());
+  }
+
+  @Test
+  @Tag("long")
+  void aForkedChildCanNeitherUseNorEndATurn() throws Exception {
+    Worker worker = worker(Language.PYTHON);
+    lock(worker, "a", LONG_TTL);
+
+    for (String line : List.of("a put payroll/state child", "a work 1", "b lock other 10 1")) {
+      assertThat(worker.ask("fork " + line)).matches("error cannot use lock .* after a fork.*");
+    }
+    worker.does("fork a release");
+
+    worker.does("a put payroll/state parent");
   }
 
   /** A release races with the first renewal of its turn, so one turn shows nothing. */
@@ -219,7 +358,7 @@ class FencedWorkersIT {
         .until(
             () -> {
               String answer = holder.ask("a put payroll/state done");
-              assertThat(answer).matches("ok|unknown .*");
+              assertThat(answer).matches("ok|unknown .*|error .*no leader.*");
               return answer.equals("ok");
             });
     holder.does("a work 30");

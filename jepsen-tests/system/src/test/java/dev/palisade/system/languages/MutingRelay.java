@@ -5,17 +5,29 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
-/** Stands in for a node's port. Requests always arrive, but a test can drop the answers. */
+/** Stands in for a node's port. Requests always arrive, but a test can drop or delay answers. */
 final class MutingRelay implements AutoCloseable {
   private final ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
+  private final Duration delay;
   private volatile boolean isMuted;
   private volatile String target;
 
   MutingRelay(String node) throws IOException {
+    this(node, Duration.ZERO);
+  }
+
+  MutingRelay(String node, Duration delay) throws IOException {
+    this.delay = delay;
     target = node;
     Thread.startVirtualThread(this::accept);
   }
@@ -45,6 +57,7 @@ final class MutingRelay implements AutoCloseable {
   public void close() throws IOException {
     port.close();
     reconnect();
+    late.shutdownNow();
   }
 
   private void accept() {
@@ -65,12 +78,28 @@ final class MutingRelay implements AutoCloseable {
     Thread.startVirtualThread(() -> carry(node, client, true));
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // A write fails only if the client has gone.
+  private void sendLate(Socket to, byte[] piece) {
+    late.schedule(
+        () -> {
+          to.getOutputStream().write(piece);
+          return piece;
+        },
+        delay.toMillis(),
+        TimeUnit.MILLISECONDS);
+  }
+
   private void carry(Socket from, Socket to, boolean isAnswer) {
     byte[] piece = new byte[8192];
     try (from;
         to) {
       for (int count; (count = from.getInputStream().read(piece)) >= 0; ) {
-        if (!(isAnswer && isMuted)) {
+        if (isAnswer && isMuted) {
+          continue;
+        }
+        if (isAnswer && delay.isPositive()) {
+          sendLate(to, Arrays.copyOf(piece, count));
+        } else {
           to.getOutputStream().write(piece, 0, count);
         }
       }

@@ -22,6 +22,7 @@ import java.util.Map;
  * a move FROM TO VALUE      deletes and puts in one write
  * a work SECONDS            fails as soon as the turn signals its loss
  * a release
+ * fork LINE                 only in Python: a child process runs that line
  * </pre>
  *
  * It answers "ok", or one of "lost", "timeout", "unknown" and "error" with the message.
@@ -71,6 +72,13 @@ final class Worker implements AutoCloseable {
         .until(() -> hasAnswered() || !process.isAlive());
     String answer = process.inputReader(UTF_8).readLine();
     return answer == null ? "ended: " + log() : answer;
+  }
+
+  /** Lets the program reach its last line, and awaits its exit. */
+  void finish() throws IOException {
+    process.outputWriter(UTF_8).close();
+    await("the worker exits").atMost(PATIENCE).until(() -> !process.isAlive());
+    assertThat(process.exitValue()).as(log()).isZero();
   }
 
   /** What it has written to standard error. */

@@ -32,4 +32,3 @@ async function run([holder = '', verb, a = '', b = '', c = '']: string[]): Promi
 for await (const line of createInterface(process.stdin)) {
   console.log(await run(line.split(' ')).catch((e: Error) => `${KINDS[e.name] ?? 'error'} ${e.message}`));
 }
-process.exit();

@@ -1,5 +1,6 @@
 """Answers each line of its input, as Worker.java describes."""
 import os
+import signal
 import sys
 
 import etcd3  # type: ignore
@@ -36,8 +37,19 @@ def run(holder: str, verb: str, *args: str) -> str:
     return "ok"
 
 
-for line in sys.stdin:
+def answer(words: list[str]) -> None:
     try:
-        print(run(*line.split()))
+        print(run(*words))
     except Exception as error:
         print(KINDS.get(type(error), "error"), *str(error).split())
+
+
+for line in sys.stdin:
+    if not line.startswith("fork "):
+        answer(line.split())
+    elif child := os.fork():
+        os.waitpid(child, 0)
+    else:
+        signal.alarm(100)  # A child that hangs must not outlive its test.
+        answer(line.split()[1:])
+        os._exit(0)
