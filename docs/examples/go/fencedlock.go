@@ -114,7 +114,7 @@ func (t *Turn) Delete(ctx context.Context, key string) error {
 	return t.Write(ctx, clientv3.OpDelete(key))
 }
 
-// Write applies all operations or none. They are sent at most once.
+// Write applies all operations or none. Only a passing refusal is repeated.
 func (t *Turn) Write(ctx context.Context, ops ...clientv3.Op) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -122,6 +122,12 @@ func (t *Turn) Write(ctx context.Context, ops ...clientv3.Op) error {
 	ctx, cancel := context.WithTimeout(ctx, t.ttl)
 	defer cancel()
 	_, err := t.fenced(ctx, ops...)
+	for began := time.Now(); is(passing, err) && !is(final, err) && time.Since(began) < t.ttl/2; {
+		if pause(ctx, retryPause); ctx.Err() != nil {
+			break
+		}
+		_, err = t.fenced(ctx, ops...)
+	}
 	switch {
 	case err == nil || errors.Is(err, ErrLockLost):
 		return err

@@ -91,17 +91,21 @@ class Turn {
     return this.write(this.client.delete().key(key));
   }
 
-  /** Applies all operations or none. They are sent at most once. */
+  /** Applies all operations or none. Only a passing refusal is repeated. */
   async write(...ops: (etcd.PutBuilder | etcd.DeleteBuilder)[]): Promise<void> {
     const request = this.fenced(await Promise.all(ops.map((each) => each.op())));
-    const answer = this.send<etcd.ITxnResponse>('KV', 'txn', request, this.ttlMillis);
-    this.proven(await answer.catch((cause: Error) => {
-      if (!isFinal(cause) && !PASSING.test(cause.message)) {
-        throw new UnknownOutcome(`the write may or may not be applied: ${cause.message}`, { cause });
-      }
-      // As after a restore.
-      throw cause.message.includes('palisade: unguarded') ? this.end(cause.message) : cause;
-    }));
+    for (const began = performance.now(); ; await sleep(RETRY_MILLIS)) {
+      const left = began + this.ttlMillis - performance.now();
+      const answer = await this.send<etcd.ITxnResponse>('KV', 'txn', request, left).catch((cause: Error) => {
+        if (!isFinal(cause) && !PASSING.test(cause.message)) {
+          throw new UnknownOutcome(`the write may or may not be applied: ${cause.message}`, { cause });
+        }
+        if (!isFinal(cause) && performance.now() - began < this.ttlMillis / 2) return null;
+        // As after a restore.
+        throw cause.message.includes('palisade: unguarded') ? this.end(cause.message) : cause;
+      });
+      if (answer) return void this.proven(answer);
+    }
   }
 
   /** Ends the turn. Without an answer in 3 s, its lease has to expire. */

@@ -101,20 +101,26 @@ class Turn:
         self.write(transactions.Delete(key))
 
     def write(self, *ops: transactions.Put | transactions.Delete) -> None:
-        """Apply all operations or none. They are sent at most once."""
+        """Apply all operations or none. Only a passing refusal is repeated."""
         self._refuse_a_fork()
         request = self._fenced(self._client._ops_to_requests(ops))
-        try:
-            self._proven(self._client.kvstub.Txn(
-                request, self._ttl, self._client.metadata,
-                wait_for_ready=True))
-        except RpcError as error:
-            if not _is(_FINAL, error) and not _is(_PASSING, error):
-                raise UnknownOutcome("the write may or may not be applied: "
-                                     f"{error.details()}") from error
-            if "palisade: unguarded" in error.details():  # As after a restore.
-                raise self._end(error.details()) from error
-            raise
+        began = monotonic()
+        while True:
+            try:
+                self._proven(self._client.kvstub.Txn(
+                    request, began + self._ttl - monotonic(),
+                    self._client.metadata, wait_for_ready=True))
+                return
+            except RpcError as error:
+                is_final = _is(_FINAL, error)
+                if not is_final and not _is(_PASSING, error):
+                    raise UnknownOutcome("the write may or may not be applied:"
+                                         f" {error.details()}") from error
+                if "palisade: unguarded" in error.details():  # A restore.
+                    raise self._end(error.details()) from error
+                if is_final or monotonic() - began > self._ttl / 2:
+                    raise
+            sleep(_RETRY_SECONDS)
 
     def release(self) -> None:
         """End the turn. Without an answer in 3 s, its lease has to expire."""

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -280,9 +281,14 @@ class FencedWorkersIT {
     lock(worker, "a", LONG_TTL);
 
     assertWritesEndAs("error", List.of(full), refusing, worker);
-    assertWritesEndAs("error", passing, refusing, worker);
+    passing.forEach(refusing::failNextPut);
+    worker.does("a put payroll/state repeated");
     assertWritesEndAs("unknown", unclear, refusing, worker);
     worker.does("a put payroll/state done");
+
+    lock(worker, "b", SHORT_TTL);
+    Collections.nCopies(1_000, EtcdErrors.noLeader()).forEach(refusing::failNextPut);
+    assertThat(worker.ask("b put payroll/state lasting")).matches("error .*no leader.*");
   }
 
   private static void assertWritesEndAs(
@@ -358,7 +364,7 @@ class FencedWorkersIT {
         .until(
             () -> {
               String answer = holder.ask("a put payroll/state done");
-              assertThat(answer).matches("ok|unknown .*|error .*no leader.*");
+              assertThat(answer).matches("ok|unknown .*");
               return answer.equals("ok");
             });
     holder.does("a work 30");
