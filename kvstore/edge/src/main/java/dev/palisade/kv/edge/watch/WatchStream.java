@@ -77,6 +77,9 @@ public final class WatchStream {
   /** Whether the transport has taken a message within this second. */
   private boolean hasRead;
 
+  /** Whether a request for progress has got no mark of any kind yet. */
+  private boolean hasJustAsked;
+
   private boolean paused;
   private boolean clientDone;
   private boolean ended;
@@ -128,6 +131,7 @@ public final class WatchStream {
       }
     }
     if (request.getProgress()) {
+      hasJustAsked = true;
       watches.asksForProgress(this);
     }
     watches.turn();
@@ -391,10 +395,16 @@ public final class WatchStream {
 
   /**
    * Answers a request for progress, and returns true, if no watch lacks anything up to this
-   * revision.
+   * revision. Otherwise the watches that keep up get an ordinary mark, once for each request: the
+   * reader of another may pause for any time.
    */
   boolean answerProgress(long revision) {
+    boolean isNew = hasJustAsked;
+    hasJustAsked = false;
     if (!isCurrent() || !isClear()) {
+      if (isNew && wantsProgress()) {
+        tellProgress(revision);
+      }
       return false;
     }
     WatchProgress.Builder progress =

@@ -58,6 +58,22 @@ class RequestedProgressTest {
   }
 
   @Test
+  void aWatchThatIsBehindDelaysNoOther() throws IOException {
+    client.send(put(1, "a", "1"), put(2, "a", "2"));
+    node.settle();
+    watcher.start(key(1, "a", 2).setWindowBytes(1), key(2, "b", 0));
+    node.settle();
+    client.send(put(3, "c", "1"));
+    node.settle();
+
+    watcher.stream.take(PROGRESS);
+
+    assertThat(watcher.of(2)).containsExactly("started 4", "progress 4");
+    assertThat(watcher.of(1)).containsExactly("started 2", "2: a=1");
+    assertThat(watcher.items.getLast().getProgress().getRequested()).isFalse();
+  }
+
+  @Test
   void theMarkDoesNotNameAWatchThatStartsLater() throws IOException {
     watcher.start(key(1, "a", 2), key(2, "a", 3));
     node.settle();
