@@ -2,6 +2,7 @@ package dev.palisade.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +24,7 @@ import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.client.ReadOptions;
+import dev.palisade.client.View;
 import dev.palisade.client.WatchOptions;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.proto.kv.GetRequest;
@@ -104,6 +106,36 @@ class AnotherClusterTest {
     assertThat(underTheLock.err()).contains("belongs to cluster " + old.cluster());
     assertThat(client.get("k").kv()).isEmpty();
     client.put("k", "new", WriteOptions.fencedBy(client.fences().grant("job", "again")));
+  }
+
+  @Test
+  @Tag("long")
+  void aViewAnswersOnlyFromTheClusterOfTheRevision() throws IOException {
+    client.put("config/host", "former");
+    client.put("config/host", "former");
+    try (View view = client.view(KeyRange.prefix("config/"))) {
+      node.replaceBy("second");
+      long first = client.get("config/host").revision();
+      assertThat(view.awaitRevision(first).text("config/host")).isEmpty();
+      long written = client.put("config/host", "new").revision();
+
+      assertThat(view.awaitRevision(written).text("config/host")).contains("new");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aViewOfARestoredClusterRefusesOnlyTheRevisionsThatWereLost() throws IOException {
+    long kept = client.put("config/host", "kept").revision();
+    node.backUp();
+    long lost = client.put("config/host", "lost").revision();
+    node.restore();
+
+    try (View view = client.view(KeyRange.prefix("config/"))) {
+      assertThat(view.awaitRevision(kept).text("config/host")).contains("kept");
+      assertThatThrownBy(() -> view.awaitRevision(lost))
+          .isInstanceOf(ClusterChangedException.class);
+    }
   }
 
   @Test

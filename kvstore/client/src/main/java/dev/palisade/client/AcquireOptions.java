@@ -13,14 +13,21 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class AcquireOptions {
-  private record Share(LockMode mode, long permits, long limit) {}
+  private record Share(LockMode mode, long permits, long limit, boolean isEtcd) {
+    Share {
+      if (isEtcd && mode != LockMode.EXCLUSIVE) {
+        throw new IllegalArgumentException(
+            "an etcd lock has one holder; for a shared lock or permits, take a native lock");
+      }
+    }
+  }
 
   private static final AcquireOptions STANDARD =
       new AcquireOptions(
           Duration.ofSeconds(10),
           null,
           "process " + ProcessHandle.current().pid(),
-          new Share(LockMode.EXCLUSIVE, 0, 0),
+          new Share(LockMode.EXCLUSIVE, 0, 0, false),
           Probes.NONE);
 
   private final Duration ttl;
@@ -86,7 +93,8 @@ public final class AcquireOptions {
    * Shares the lock with other holders that use this option: the read lock of a read-write lock.
    */
   public AcquireOptions shared() {
-    return new AcquireOptions(ttl, wait, holder, new Share(LockMode.SHARED, 0, 0), probes);
+    return new AcquireOptions(
+        ttl, wait, holder, new Share(LockMode.SHARED, 0, 0, share.isEtcd()), probes);
   }
 
   /**
@@ -101,7 +109,22 @@ public final class AcquireOptions {
           "permits must be 1 to the limit of " + limit + ", was " + permits);
     }
     return new AcquireOptions(
-        ttl, wait, holder, new Share(LockMode.PERMITS, permits, limit), probes);
+        ttl, wait, holder, new Share(LockMode.PERMITS, permits, limit, share.isEtcd()), probes);
+  }
+
+  /**
+   * Takes the lock that {@code etcdctl lock} and the files for Python, Go and Node take, in place
+   * of the native lock of that name. The two kinds do not exclude each other. A write with its
+   * token proves the lock's key, as {@link Fences#protectByLockRevision(String, String)} demands.
+   *
+   * @throws IllegalArgumentException together with {@link #shared} or {@link #permits(long, long)}
+   */
+  public AcquireOptions etcd() {
+    return new AcquireOptions(ttl, wait, holder, new Share(share.mode(), 0, 0, true), probes);
+  }
+
+  boolean isEtcd() {
+    return share.isEtcd();
   }
 
   /**
@@ -115,6 +138,10 @@ public final class AcquireOptions {
 
   /** Only the time to live, the holder and the probes: what a candidate of an election uses. */
   AcquireOptions ofCandidate() {
+    if (isEtcd()) {
+      throw new IllegalArgumentException(
+          "an election is always native; leave out etcd(), or take the lock with locks()");
+    }
     return new AcquireOptions(ttl, null, holder, STANDARD.share, probes);
   }
 

@@ -1,9 +1,7 @@
 package dev.palisade.client;
 
+import dev.palisade.client.LockKind.Place;
 import dev.palisade.client.engine.Platform;
-import dev.palisade.proto.kv.AcquireResponse;
-import dev.palisade.proto.kv.AwaitResponse;
-import dev.palisade.proto.kv.FenceState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +33,8 @@ final class Acquisition {
   private final KeptLeases leases;
   private final String lock;
   private final AcquireOptions options;
+  private final LockKind kind;
+  private final boolean isBlocking;
   private final OutagePolicy outages;
   private final Platform platform;
   private final long startNanos;
@@ -43,12 +43,20 @@ final class Acquisition {
   /** The lease that waits. What is heard of an earlier one no longer counts. */
   private final AtomicReference<@Nullable KeptLease> waiting = new AtomicReference<>();
 
-  private Acquisition(
-      Calls calls, KeptLeases leases, String lock, AcquireOptions options, OutagePolicy outages) {
+  /**
+   * What the caller asks for.
+   *
+   * @param isBlocking whether a thread waits for the result
+   */
+  record Wish(String lock, AcquireOptions options, LockKind kind, boolean isBlocking) {}
+
+  private Acquisition(Calls calls, KeptLeases leases, Wish wish, OutagePolicy outages) {
     this.calls = calls;
     this.leases = leases;
-    this.lock = lock;
-    this.options = options;
+    lock = wish.lock();
+    options = wish.options();
+    kind = wish.kind();
+    isBlocking = wish.isBlocking();
     this.outages = outages;
     platform = leases.platform();
     startNanos = platform.nanoTime();
@@ -59,8 +67,8 @@ final class Acquisition {
    * granted in the meantime.
    */
   static CompletableFuture<LockHandle> start(
-      Calls calls, KeptLeases leases, String lock, AcquireOptions options, OutagePolicy outages) {
-    Acquisition acquisition = new Acquisition(calls, leases, lock, options, outages);
+      Calls calls, KeptLeases leases, Wish wish, OutagePolicy outages) {
+    Acquisition acquisition = new Acquisition(calls, leases, wish, outages);
     acquisition.askForLease();
     return acquisition.result;
   }
@@ -107,7 +115,7 @@ final class Acquisition {
     if (!result.isDone()) {
       Duration atMost = shorter(timeToAnswer(), calls.defaultTimeout());
       leases
-          .grant(LeaseRequests.grant(platform, options.ttl(), atMost))
+          .grant(LeaseRequests.grant(platform, options.ttl(), atMost).blocking(isBlocking))
           .whenComplete(this::onLease);
     }
   }
@@ -158,8 +166,7 @@ final class Acquisition {
     if (waitsWith(lease)) {
       calls
           .start(
-              LockRequests.acquire(lock, lease.id(), options, timeToAnswer())
-                  .of(leases.clusterOf(lease)))
+              kind.join(lease.id(), leases.clusterOf(lease), timeToAnswer()).blocking(isBlocking))
           .whenComplete((answer, why) -> onPlace(lease, answer, why));
     }
   }
@@ -203,27 +210,41 @@ final class Acquisition {
         reason);
   }
 
-  private void onPlace(KeptLease lease, AcquireResponse answer, @Nullable Throwable failure) {
+  private void onPlace(KeptLease lease, Place place, @Nullable Throwable failure) {
     if (failure != null) {
       if (Refusals.isTemporary(failure) && waitsWith(lease)) {
         failOrRepeat(failure, true, () -> askForPlace(lease));
       } else {
         queueAgainOrFail(lease, failure);
       }
-    } else if (answer.getToken() != 0) {
-      succeed(lease, answer.getTicket(), answer.getToken());
     } else {
-      await(lease, answer.getTicket(), answer.getState());
+      proceed(lease, place);
     }
   }
 
-  private void await(KeptLease lease, long ticket, FenceState state) {
+  private void proceed(KeptLease lease, Place place) {
+    if (place.token() != 0) {
+      succeed(lease, place.ticket(), place.token());
+    } else if (place.waits()) {
+      Duration atMost = longer(shorter(remainingWait(), LONGEST_WAIT), Duration.ZERO);
+      kind.beforeLook(place, leases.clusterOf(lease), atMost, () -> await(lease, place));
+    } else {
+      queueAgainOrFail(
+          lease,
+          new LeaseLostException(
+              "lock '" + lock + "': its place in the queue has ended",
+              lease.id(),
+              LossReason.ENDED));
+    }
+  }
+
+  private void await(KeptLease lease, Place place) {
     if (!waitsWith(lease)) {
       return;
     }
     Duration left = remainingWait();
     if (left.isNegative() || left.isZero()) {
-      result.completeExceptionally(Refusals.held("lock '" + lock + "'", state));
+      result.completeExceptionally(Refusals.held("lock '" + lock + "'", place.holder()));
       return;
     }
     Duration atMost = left.compareTo(LONGEST_WAIT) < 0 ? left : LONGEST_WAIT;
@@ -232,8 +253,12 @@ final class Acquisition {
       timeout = shorter(timeout, shorter(left, timeout).plus(LAST_ANSWER));
     }
     calls
-        .start(LockRequests.await(lock, ticket, atMost, timeout).of(leases.clusterOf(lease)))
-        .whenComplete((answer, why) -> onTurn(lease, ticket, state, answer, why));
+        .start(look(lease, place.ticket(), atMost, timeout).blocking(isBlocking))
+        .whenComplete((answer, why) -> onTurn(lease, place, answer, why));
+  }
+
+  private Request<Place> look(KeptLease lease, long ticket, Duration atMost, Duration timeout) {
+    return kind.look(lease.id(), leases.clusterOf(lease), ticket, atMost, timeout);
   }
 
   private Duration remainingWait() {
@@ -243,33 +268,19 @@ final class Acquisition {
         .orElse(LONGEST_WAIT);
   }
 
-  private void onTurn(
-      KeptLease lease,
-      long ticket,
-      FenceState before,
-      AwaitResponse answer,
-      @Nullable Throwable failure) {
+  private void onTurn(KeptLease lease, Place before, Place now, @Nullable Throwable failure) {
     if (failure != null) {
       if (Refusals.isTemporary(failure)) {
         long pauseMillis =
             Math.min(
                 Refusals.pauseMillis(failure, PAUSE_MILLIS, platform),
                 Math.max(0, remainingWait().toMillis()));
-        platform.after(pauseMillis, () -> await(lease, ticket, before));
+        platform.after(pauseMillis, () -> await(lease, before));
       } else {
         queueAgainOrFail(lease, failure);
       }
-    } else if (answer.getToken() != 0) {
-      succeed(lease, ticket, answer.getToken());
-    } else if (answer.getPosition() != 0) {
-      await(lease, ticket, answer.getState());
     } else {
-      queueAgainOrFail(
-          lease,
-          new LeaseLostException(
-              "lock '" + lock + "': its place in the queue has ended",
-              lease.id(),
-              LossReason.ENDED));
+      proceed(lease, now);
     }
   }
 
@@ -284,25 +295,28 @@ final class Acquisition {
     }
     options.probes().granted();
     lease.afterRenewal(() -> checkNotTaken(lease, ticket));
-    if (!result.complete(
-        new LockHandle(new FenceToken(lock, token, leases.clusterOf(lease)), lease, calls))) {
+    FenceToken proof = kind.tokenOf(lease.id(), leases.clusterOf(lease), token);
+    if (!result.complete(new LockHandle(proof, lease, calls))) {
       lease.release();
     }
   }
 
-  /** A grant of the fence ends the place, but not the lease; so does a restore. */
+  /**
+   * A grant of the fence ends the place, but not the lease; so do a restore, and the deletion of
+   * its key.
+   */
   private void checkNotTaken(KeptLease lease, long ticket) {
     var unused =
         leases
             .renewals()
-            .start(
-                LockRequests.await(lock, ticket, Duration.ZERO, LockRequests.SPARE)
-                    .of(leases.clusterOf(lease)))
+            .start(look(lease, ticket, Duration.ZERO, LockRequests.SPARE))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure instanceof LeaseLostException lost) {
                     lease.end(lost.reason());
-                  } else if (failure == null && answer.getToken() == 0) {
+                  } else if (failure instanceof ClusterChangedException) {
+                    lease.end(LossReason.CLUSTER_CHANGED);
+                  } else if (failure == null && answer.token() == 0) {
                     lease.end(LossReason.TAKEN);
                   }
                 });

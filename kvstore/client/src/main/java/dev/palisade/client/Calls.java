@@ -7,9 +7,11 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ final class Calls {
   private final Duration defaultTimeout;
   private final Capacity capacity;
   private final @Nullable Executor callbacks;
+  private final CallbackWatch watch;
   private final Consumer<Acknowledgement> acknowledgements;
   private final WireOrigins origins = new WireOrigins();
   private final EvictionKeys evictionKeys = new EvictionKeys();
@@ -40,18 +43,20 @@ final class Calls {
       Duration defaultTimeout,
       Capacity capacity,
       @Nullable Executor callbacks,
+      CallbackWatch watch,
       Consumer<Acknowledgement> acknowledgements) {
     this.thread = thread;
     this.defaultTimeout = defaultTimeout;
     this.capacity = capacity;
     this.callbacks = callbacks;
+    this.watch = watch;
     this.acknowledgements = acknowledgements;
   }
 
   /** Calls without limits or listeners, whose futures complete on the engine's thread. */
-  static Calls unlimited(EngineThread thread, Duration defaultTimeout) {
+  static Calls unlimited(EngineThread thread, Duration defaultTimeout, CallbackWatch watch) {
     Capacity all = new Capacity(Capacity.MAX_OPERATIONS, Capacity.MAX_BYTES);
-    return new Calls(thread, defaultTimeout, all, null, ignored -> {});
+    return new Calls(thread, defaultTimeout, all, null, watch, ignored -> {});
   }
 
   /** Asks the nodes for the stages of each call from now on. */
@@ -93,7 +98,7 @@ final class Calls {
     if (request.bytes > MAX_BYTES) {
       pending.future.completeExceptionally(pending.notSent(tooLarge(request)));
     } else if (capacity.tryAcquire(request.bytes)) {
-      thread.submit(pending);
+      submit(pending);
     } else {
       pending.future.completeExceptionally(pending.notSent(full(request)));
     }
@@ -105,8 +110,26 @@ final class Calls {
    * ends.
    */
   <T> T await(Request<T> request) {
+    return await(admit(request), request.what(), request.kind);
+  }
+
+  /** As {@link #await(Request)}, for a call that frees something: an interrupt only stays set. */
+  <T> T awaitRelease(Request<T> request) {
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      CompletableFuture<T> end = admit(request);
+      end.handle((answer, failure) -> true).join();
+      return await(end, request.what(), request.kind);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private <T> CompletableFuture<T> admit(Request<T> request) {
     requireOtherThread(request.what());
-    Pending<T> pending = new Pending<>(request);
+    Pending<T> pending = new Pending<>(request.blocking(true));
     if (request.bytes > MAX_BYTES) {
       throw pending.notSent(tooLarge(request)).withStackOfCaller();
     }
@@ -121,8 +144,13 @@ final class Calls {
               new RefusedException(request.what() + ": interrupted before it was sent", interrupt))
           .withStackOfCaller();
     }
-    thread.submit(pending);
-    return await(pending.future, request.what(), request.kind);
+    submit(pending);
+    return pending.future;
+  }
+
+  private void submit(Pending<?> call) {
+    watch.add(call);
+    thread.submit(call);
   }
 
   /** Waits for the end of a call. */
@@ -173,6 +201,10 @@ final class Calls {
     return callbacks;
   }
 
+  CallbackWatch watch() {
+    return watch;
+  }
+
   Duration defaultTimeout() {
     return defaultTimeout;
   }
@@ -193,12 +225,25 @@ final class Calls {
         MAX_BYTES);
   }
 
+  /**
+   * How a call has ended for its caller.
+   *
+   * @param answer the node's, if the call has succeeded
+   */
+  private record Outcome<T>(
+      @Nullable Result answer, @Nullable T value, @Nullable Throwable failure) {
+    static <T> Outcome<T> of(Throwable failure) {
+      return new Outcome<>(null, null, failure);
+    }
+  }
+
   /** A call whose end completes a future. */
-  private final class Pending<T> extends Call {
+  private final class Pending<T> extends Call implements CallbackWatch.Awaited {
     private final Request<T> request;
     private final long cluster;
-    private final String traceParent = traceParents.get();
+    private final String traceParent = Callbacks.get(traceParents, traceParents, "");
     private final CallListener.@Nullable End end;
+    private final AtomicReference<@Nullable Outcome<T>> outcome = new AtomicReference<>();
     final CompletableFuture<T> future = new CompletableFuture<>();
 
     Pending(Request<T> request) {
@@ -246,41 +291,76 @@ final class Calls {
     @Override
     protected void answered(Result result) {
       origins.note(request::onWire, result);
-      capacity.release(request.bytes);
-      if (callbacks == null) {
-        completeWith(result);
-      } else {
-        callbacks.execute(() -> completeWith(result));
+      finish(read(result));
+    }
+
+    private Outcome<T> read(Result result) {
+      try {
+        return new Outcome<>(result, request.readChecked(result), null);
+      } catch (RuntimeException | LinkageError refusalOrDefect) {
+        // An answer of the wrong type is a defect of the program and must not be hidden.
+        return Outcome.of(refusalOrDefect);
       }
     }
 
-    private void completeWith(Result result) {
-      T answer;
-      try {
-        answer = request.readChecked(result);
-      } catch (RefusedException refusal) {
-        try {
-          tellEnd(null, refusal);
-        } finally {
-          future.completeExceptionally(refusal);
-        }
-        return;
-      } catch (IllegalStateException | IllegalArgumentException unreadable) {
-        // An answer of the wrong type is a defect of the program and must not be hidden.
-        future.completeExceptionally(unreadable);
+    private void finish(Outcome<T> how) {
+      capacity.release(request.bytes);
+      Outcome<T> first = settle(how);
+      Runnable tell = () -> tell(first);
+      // A caller that blocks may be the only thread of the executor.
+      if (callbacks == null || request.isBlocking()) {
+        watch.run(tell);
         return;
       }
       try {
-        tellEnd(result, null);
-        tellAcknowledgement(result);
-      } finally {
-        future.complete(answer);
+        watch.runOn(callbacks, tell);
+      } catch (RuntimeException rejected) {
+        Callbacks.report(callbacks, rejected);
+        watch.run(tell);
       }
+    }
+
+    /** The engine and the {@link CallbackWatch} may both end it; the first one decides. */
+    private Outcome<T> settle(Outcome<T> how) {
+      return Objects.requireNonNullElse(outcome.compareAndExchange(null, how), how);
+    }
+
+    private void tell(Outcome<T> how) {
+      if (how.answer != null) {
+        tellEnd(how.answer, null);
+        tellAcknowledgement(how.answer);
+      } else if (how.failure instanceof PalisadeException failure) {
+        tellEnd(null, failure);
+      }
+      complete(how);
+    }
+
+    private void complete(Outcome<T> how) {
+      watch.forget(this);
+      if (how.failure == null) {
+        future.complete(how.value);
+      } else {
+        future.completeExceptionally(how.failure);
+      }
+    }
+
+    @Override
+    public boolean waitsForExecutor() {
+      return callbacks != null && outcome.get() != null;
+    }
+
+    /** The listeners hear of it when the engine ends the call: they may be what blocks. */
+    @Override
+    public void endLate(String why) {
+      PalisadeException failure =
+          request.kind == Kind.MUTATION ? unknownOutcome(why, null) : noAnswer(why, null);
+      complete(settle(Outcome.of(failure)));
     }
 
     private void tellAcknowledgement(Result result) {
       if (result.getTerm() != 0) {
-        acknowledgements.accept(new Acknowledgement(result.getNode(), result.getTerm()));
+        Acknowledgement by = new Acknowledgement(result.getNode(), result.getTerm());
+        Callbacks.run(acknowledgements, () -> acknowledgements.accept(by));
       }
       tellStages(result);
     }
@@ -294,7 +374,7 @@ final class Calls {
     private void tellStages(Result result) {
       Consumer<List<CallStage>> listener = explained;
       if (listener != null && result.getStagesCount() > 0) {
-        listener.accept(CallStage.of(result));
+        watch.run(() -> Callbacks.run(listener, () -> listener.accept(CallStage.of(result))));
       }
     }
 
@@ -305,22 +385,30 @@ final class Calls {
 
     @Override
     protected void timedOut(String why, @Nullable Error last) {
-      fail(
-          new TimedOutException(
-                  request.what()
-                      + ": no answer within "
-                      + timeoutOf(request).toMillis()
-                      + " ms; nothing was applied"
-                      + (why.isEmpty() ? "" : " (" + why + ")"),
-                  causeOf(last))
-              .atWrongPort(hasMetWrongPort()));
+      Throwable defect = last == null ? thread.openFailure() : null;
+      String reason =
+          defect instanceof LinkageError missing ? why + "; " + Libraries.explain(missing) : why;
+      fail(noAnswer(reason, last == null ? defect : causeOf(last)).atWrongPort(hasMetWrongPort()));
+    }
+
+    private PalisadeException noAnswer(String why, @Nullable Throwable cause) {
+      return new TimedOutException(
+          request.what()
+              + ": no answer within "
+              + timeoutOf(request).toMillis()
+              + " ms; nothing was applied"
+              + (why.isEmpty() ? "" : " (" + why + ")"),
+          cause);
     }
 
     @Override
     protected void unknown(String why, @Nullable Error last) {
-      fail(
-          new UnknownOutcomeException(
-              request.what() + ": " + why + "; it may or may not be applied", causeOf(last)));
+      fail(unknownOutcome(why, last));
+    }
+
+    private PalisadeException unknownOutcome(String why, @Nullable Error last) {
+      return new UnknownOutcomeException(
+          request.what() + ": " + why + "; it may or may not be applied", causeOf(last));
     }
 
     @Override
@@ -333,13 +421,7 @@ final class Calls {
     }
 
     private void fail(PalisadeException failure) {
-      capacity.release(request.bytes);
-      tellEnd(null, failure);
-      if (callbacks == null) {
-        future.completeExceptionally(failure);
-      } else {
-        callbacks.execute(() -> future.completeExceptionally(failure));
-      }
+      finish(Outcome.of(failure));
     }
   }
 }

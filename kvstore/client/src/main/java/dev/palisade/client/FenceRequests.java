@@ -37,6 +37,10 @@ final class FenceRequests {
         result -> result.getRelease().getRevision());
   }
 
+  static Request<FenceCheck> check(FenceToken token, ReadOptions options) {
+    return check(token.requireNative().fence(), token.token(), options).of(token.cluster());
+  }
+
   static Request<FenceCheck> check(String fence, long tokenOrZero, ReadOptions options) {
     CheckRequest check =
         CheckRequest.newBuilder()

@@ -267,7 +267,7 @@ public final class FencedLock implements Lock {
 
   private CompletableFuture<LockHandle> start(AcquireOptions options) {
     try {
-      return locks.acquireAsync(name, options);
+      return locks.start(name, options, true);
     } catch (RuntimeException refused) {
       turn.release();
       throw refused;

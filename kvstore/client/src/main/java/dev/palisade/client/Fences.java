@@ -79,7 +79,7 @@ public final class Fences {
 
   /** Releases a grant; the store refuses its token from then on. Returns the revision. */
   public long release(FenceToken token) {
-    return calls.await(FenceRequests.release(token));
+    return calls.awaitRelease(FenceRequests.release(token));
   }
 
   public CompletableFuture<Long> releaseAsync(FenceToken token) {
@@ -96,13 +96,11 @@ public final class Fences {
    * timeout apply.
    */
   public FenceCheck check(FenceToken token, ReadOptions options) {
-    return calls.await(
-        FenceRequests.check(token.fence(), token.token(), options).of(token.cluster()));
+    return calls.await(FenceRequests.check(token, options));
   }
 
   public CompletableFuture<FenceCheck> checkAsync(FenceToken token, ReadOptions options) {
-    return calls.start(
-        FenceRequests.check(token.fence(), token.token(), options).of(token.cluster()));
+    return calls.start(FenceRequests.check(token, options));
   }
 
   /** Returns the state of a fence. */

@@ -6,6 +6,7 @@ import dev.palisade.client.engine.LeaseLoss;
 import dev.palisade.client.engine.LeaseWindow;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -161,7 +162,9 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   @Override
   public boolean wantsRenewal() {
-    return probes.isHealthy();
+    AtomicBoolean isHealthy = new AtomicBoolean();
+    leases.renewals().watch().run(() -> isHealthy.set(probes.isHealthy()));
+    return isHealthy.get();
   }
 
   @Override

@@ -61,7 +61,7 @@ final class KeptLeases implements AutoCloseable {
   static void callListener(Runnable call) {
     try {
       call.run();
-    } catch (RuntimeException | Error thrown) {
+    } catch (Throwable thrown) {
       Thread thread = Thread.currentThread();
       thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
     }
@@ -92,7 +92,7 @@ final class KeptLeases implements AutoCloseable {
   synchronized Calls renewals() {
     if (renewals == null) {
       EngineThread thread = openConnection.get();
-      renewals = Calls.unlimited(thread, calls.defaultTimeout());
+      renewals = Calls.unlimited(thread, calls.defaultTimeout(), calls.watch().of(thread));
       keeper = new LeaseKeeper(thread.timers(), platform::clocks, thread::submit);
       if (closed) {
         renewals.close();
@@ -165,11 +165,17 @@ final class KeptLeases implements AutoCloseable {
     }
     List<CompletableFuture<Boolean>> revoked =
         List.copyOf(live).stream().map(lease -> lease.end(LossReason.CLIENT_CLOSED)).toList();
-    if (mayWait()) {
-      Waiting.quietly(
-          CompletableFuture.allOf(revoked.toArray(CompletableFuture<?>[]::new)),
-          Duration.ofMillis(CLOSE_MILLIS));
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(revoked.toArray(CompletableFuture<?>[]::new));
+    Runnable finish =
+        () -> {
+          Waiting.quietly(all, Duration.ofMillis(CLOSE_MILLIS));
+          connection.close();
+        };
+    if (connection.mayWait()) {
+      finish.run();
+    } else { // A probe has closed the client, on the thread that must send the releases.
+      platform.callBack(finish);
     }
-    connection.close();
   }
 }

@@ -24,7 +24,7 @@ final class KvRequests {
 
   static Guard guard(FenceToken token) {
     return Guard.newBuilder()
-        .setFence(token.fence())
+        .setFence(token.requireNative().fence())
         .setToken(token.token())
         .setCluster(token.cluster())
         .build();
@@ -43,10 +43,8 @@ final class KvRequests {
   }
 
   static Request<PutResult> put(Bytes key, Bytes value, WriteOptions options) {
-    if (options.keepsValue() || options.keepsLease()) { // Only a transaction can say that.
-      TxnStep step = TxnStep.put(key, value, options);
-      TxnRequest txn = TxnRequest.newBuilder().addSuccess(step.operation()).build();
-      return TxnRequests.of(txn, step.settings(), ran -> (PutResult) ran.results().get(0));
+    if (options.keepsValue() || options.keepsLease() || KeyProofs.areNeededFor(options.tokens())) {
+      return alone(TxnStep.put(key, value, options), PutResult.class);
     }
     PutRequest.Builder builder =
         PutRequest.newBuilder()
@@ -67,7 +65,16 @@ final class KvRequests {
         result -> WireResults.put(result.getPut()));
   }
 
+  /** For a write that only a transaction can express. */
+  private static <T> Request<T> alone(TxnStep step, Class<T> result) {
+    TxnRequest txn = TxnRequest.newBuilder().addSuccess(step.operation()).build();
+    return TxnRequests.of(txn, step.settings(), ran -> result.cast(ran.results().get(0)));
+  }
+
   static Request<GetResult> get(Bytes key, ReadOptions options) {
+    if (KeyProofs.areNeededFor(options.tokens())) {
+      return KeyProofs.get(key, options);
+    }
     return get(GetRequest.newBuilder(), key, options, WireResults::get);
   }
 
@@ -96,6 +103,9 @@ final class KvRequests {
   }
 
   static Request<DeleteResult> delete(KeyRange range, WriteOptions options) {
+    if (KeyProofs.areNeededFor(options.tokens())) {
+      return alone(TxnStep.delete(range, options), DeleteResult.class);
+    }
     DeleteRequest delete =
         DeleteRequest.newBuilder()
             .setKey(range.from())
@@ -113,6 +123,9 @@ final class KvRequests {
   }
 
   static Request<RangeResult> range(RangeQuery query, ReadOptions options) {
+    if (KeyProofs.areNeededFor(options.tokens())) {
+      return KeyProofs.range(query, options);
+    }
     Optional<KeyRange> rest = query.rest();
     // If nothing is left to read, the answer still has the revision, and whether it is stale.
     KeyRange asked = rest.orElse(query.range());

@@ -26,7 +26,7 @@ public final class Leases {
    * @param ttl how long it lives without a renewal, 1 ms to 10 years
    */
   public Lease grant(Duration ttl) {
-    CompletableFuture<Lease> granted = grantAsync(ttl);
+    CompletableFuture<Lease> granted = grant(ttl, true);
     try {
       return calls.await(granted, "lease grant", Call.Kind.REPEATABLE);
     } catch (RuntimeException failure) {
@@ -37,8 +37,12 @@ public final class Leases {
 
   /** As {@link #grant}. If the future is cancelled, the lease ends. */
   public CompletableFuture<Lease> grantAsync(Duration ttl) {
+    return grant(ttl, false);
+  }
+
+  private CompletableFuture<Lease> grant(Duration ttl, boolean isBlocking) {
     return Handover.of(
-        kept.grant(LeaseRequests.grant(kept.platform(), ttl)),
+        kept.grant(LeaseRequests.grant(kept.platform(), ttl).blocking(isBlocking)),
         lease -> new Lease(lease, calls),
         Lease::closeAsync);
   }
@@ -87,7 +91,7 @@ public final class Leases {
 
   /** Ends a lease, with everything that is attached to it. Returns false if it had ended before. */
   public boolean revoke(long lease) {
-    return calls.await(LeaseRequests.revoke(lease, Call.Kind.MUTATION));
+    return calls.awaitRelease(LeaseRequests.revoke(lease, Call.Kind.MUTATION));
   }
 
   public CompletableFuture<Boolean> revokeAsync(long lease) {
@@ -101,7 +105,7 @@ public final class Leases {
    * @throws FencedException if a token is not live
    */
   public boolean revokeFenced(long lease, List<FenceToken> tokens) {
-    return calls.await(LeaseRequests.revokeFenced(lease, tokens));
+    return calls.awaitRelease(LeaseRequests.revokeFenced(lease, tokens));
   }
 
   public CompletableFuture<Boolean> revokeFencedAsync(long lease, List<FenceToken> tokens) {

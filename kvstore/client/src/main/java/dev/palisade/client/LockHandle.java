@@ -22,7 +22,7 @@ public final class LockHandle implements AutoCloseable {
     this.calls = calls;
   }
 
-  /** The name of the lock, which is also the name of its fence. */
+  /** The name of the lock, which for a native lock is also the name of its fence. */
   public String name() {
     return token.fence();
   }

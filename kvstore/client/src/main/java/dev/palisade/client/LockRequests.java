@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.AwaitRequest;
 import dev.palisade.proto.kv.AwaitResponse;
+import dev.palisade.proto.kv.FenceState;
 import dev.palisade.proto.kv.ListPlacesRequest;
 import dev.palisade.proto.kv.ListPlacesResponse;
 import dev.palisade.proto.kv.ObserveRequest;
@@ -27,7 +28,7 @@ final class LockRequests {
    *
    * @param atMost the call ends after this long
    */
-  static Request<AcquireResponse> acquire(
+  static Request<LockKind.Place> acquire(
       String lock, long lease, AcquireOptions options, Duration atMost) {
     AcquireRequest acquire =
         AcquireRequest.newBuilder()
@@ -45,7 +46,10 @@ final class LockRequests {
         Optional.of(atMost),
         acquire,
         operation -> operation.setAcquire(acquire),
-        Result::getAcquire);
+        result -> {
+          AcquireResponse answer = result.getAcquire();
+          return place(answer.getTicket(), answer.getToken(), true, answer.getState());
+        });
   }
 
   /**
@@ -54,7 +58,8 @@ final class LockRequests {
    * @param atMost the answer comes after this long in any case
    * @param timeout the call ends after this long without an answer
    */
-  static Request<AwaitResponse> await(String lock, long ticket, Duration atMost, Duration timeout) {
+  static Request<LockKind.Place> await(
+      String lock, long ticket, Duration atMost, Duration timeout) {
     AwaitRequest await =
         AwaitRequest.newBuilder()
             .setLock(lock)
@@ -67,8 +72,15 @@ final class LockRequests {
             Optional.of(timeout),
             await,
             operation -> operation.setAwait(await),
-            Result::getAwait)
+            result -> {
+              AwaitResponse answer = result.getAwait();
+              return place(ticket, answer.getToken(), answer.getPosition() != 0, answer.getState());
+            })
         .withPatience(atMost);
+  }
+
+  private static LockKind.Place place(long ticket, long token, boolean exists, FenceState holder) {
+    return new LockKind.Place(ticket, token, exists && token == 0, holder, ByteString.EMPTY, 0);
   }
 
   /** Returns the revision of the value. */

@@ -13,8 +13,10 @@ public final class Locks {
   private final Calls calls;
   private final KeptLeases leases;
   private final OutagePolicy outages;
+  private final LockOfKeys.Deletions deletions;
 
-  Locks(Calls calls, KeptLeases leases, OutagePolicy outages) {
+  Locks(Calls calls, KeptLeases leases, OutagePolicy outages, LockOfKeys.Deletions deletions) {
+    this.deletions = deletions;
     this.calls = calls;
     this.leases = leases;
     this.outages = outages;
@@ -35,7 +37,7 @@ public final class Locks {
    * @throws RefusedException if the thread is interrupted; it stays interrupted
    */
   public LockHandle acquire(String name, AcquireOptions options) {
-    CompletableFuture<LockHandle> handle = acquireAsync(name, options);
+    CompletableFuture<LockHandle> handle = start(name, options, true);
     try {
       return calls.await(handle, "lock '" + name + "'", Call.Kind.REPEATABLE);
     } catch (RuntimeException failure) {
@@ -46,8 +48,23 @@ public final class Locks {
 
   /** As {@link #acquire}. If the future is cancelled, the place in the queue is given up. */
   public CompletableFuture<LockHandle> acquireAsync(String name, AcquireOptions options) {
+    return start(name, options, false);
+  }
+
+  /**
+   * @param isBlocking whether a thread waits for the future, so that it needs no executor
+   */
+  CompletableFuture<LockHandle> start(String name, AcquireOptions options, boolean isBlocking) {
     Utf8.checked("lock name", name);
-    return Acquisition.start(calls, leases, name, options, outages);
+    if (options.isEtcd() && name.isEmpty()) {
+      throw new IllegalArgumentException("the name of the lock is empty; give at least 1 byte");
+    }
+    LockKind kind =
+        options.isEtcd()
+            ? new LockOfKeys(name, options, deletions)
+            : new LockOfFence(name, options);
+    return Acquisition.start(
+        calls, leases, new Acquisition.Wish(name, options, kind, isBlocking), outages);
   }
 
   /** Refuses to wait for a lock on the thread that would receive it. */
@@ -72,7 +89,7 @@ public final class Locks {
   }
 
   /**
-   * The holders of a lock and its queue. Reads them page by page, so it may miss concurrent
+   * The holders of a native lock and its queue. Reads them page by page, so it may miss concurrent
    * changes.
    */
   public LockQueue queue(String name) {

@@ -33,6 +33,7 @@ import dev.palisade.proto.kv.TakeSnapshotResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -348,7 +349,9 @@ public final class Nodes {
   }
 
   private Channel channel(String endpoint) {
-    return channels.to(Endpoints.forClient(endpoint, channels.areEncrypted()));
+    return ClientInterceptors.intercept(
+        channels.to(Endpoints.forClient(endpoint, channels.areEncrypted())),
+        new WatchedNodeCalls(calls.watch()));
   }
 
   private NodeGrpc.NodeStub stub(String endpoint) {

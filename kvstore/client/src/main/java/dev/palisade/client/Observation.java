@@ -130,7 +130,7 @@ final class Observation implements Flow.Subscription {
     }
     try {
       subscriber.onNext(leader);
-    } catch (RuntimeException thrown) {
+    } catch (Throwable thrown) {
       end(thrown); // As a watch does: a subscriber that throws gets nothing more.
     }
     signalled();
@@ -168,9 +168,9 @@ final class Observation implements Flow.Subscription {
 
   private void tellEnd(Throwable failure) {
     if (failure instanceof ClientClosedException) {
-      subscriber.onComplete();
+      Callbacks.run(subscriber, subscriber::onComplete);
     } else {
-      subscriber.onError(failure);
+      Callbacks.run(subscriber, () -> subscriber.onError(failure));
     }
   }
 }

@@ -22,15 +22,27 @@ public final class Ownership {
    * @param timeout how long a call may take
    */
   public Ownership(EngineThread calls, EngineThread renewals, Platform platform, Duration timeout) {
-    this(Calls.unlimited(calls, timeout), () -> renewals, platform, OutagePolicy.waitSilently());
+    this(
+        Calls.unlimited(calls, timeout, CallbackWatch.NONE),
+        () -> renewals,
+        platform,
+        OutagePolicy.waitSilently(),
+        // Without watches, the waiter of an etcd lock asks again after its longest pause.
+        (key, revision, cluster, atMost, then) -> platform.after(atMost.toMillis(), then));
   }
 
-  Ownership(Calls calls, Supplier<EngineThread> renewals, Platform platform, OutagePolicy outages) {
+  Ownership(
+      Calls calls,
+      Supplier<EngineThread> renewals,
+      Platform platform,
+      OutagePolicy outages,
+      LockOfKeys.Deletions deletions) {
     kept = new KeptLeases(calls, renewals, platform);
     leases = new Leases(calls, kept);
-    locks = new Locks(calls, kept, outages);
+    locks = new Locks(calls, kept, outages, deletions);
     // A candidate outlasts an outage in every release.
-    elections = new Elections(new Locks(calls, kept, OutagePolicy.waitSilently()), calls, kept);
+    elections =
+        new Elections(new Locks(calls, kept, OutagePolicy.waitSilently(), deletions), calls, kept);
   }
 
   /** See {@link PalisadeClient#leases}. */

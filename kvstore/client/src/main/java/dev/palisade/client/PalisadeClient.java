@@ -283,7 +283,7 @@ public final class PalisadeClient implements AutoCloseable {
 
   /** The changes of these keys: a publisher, and an iterator that waits for them. */
   public Watch watch(KeyRange range, WatchOptions options) {
-    return new Watch(watches, range, options, calls.callbacks(), calls.origins());
+    return new Watch(watches, range, options, calls);
   }
 
   /** As {@link #view(KeyRange, long)}, with a limit of 64 MiB. */
@@ -373,8 +373,9 @@ public final class PalisadeClient implements AutoCloseable {
   /**
    * Ends every call in flight: mutations that were already sent end with an {@link
    * UnknownOutcomeException}, all other calls with a {@link ClientClosedException}. Releases leases
-   * and locks, and tells their holders. Then closes the session and the connections. Takes at most
-   * about a second. Calling it again does nothing.
+   * and locks, and tells their holders. Then closes the session and the connections. Waits at most
+   * 3 s for the releases, also on an interrupted thread, whose flag stays set. Calling it again
+   * does nothing.
    */
   @Override
   public void close() {

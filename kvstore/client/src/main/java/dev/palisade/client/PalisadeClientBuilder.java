@@ -134,7 +134,9 @@ public final class PalisadeClientBuilder {
 
   /**
    * Completes futures and so runs their callbacks. By default the client's own thread does; this
-   * saves a thread switch, but a callback must not block it.
+   * saves a thread switch, but a callback must not block it. Blocking calls do not use the
+   * executor. A future completes on another thread if the executor rejects it, or has not run it by
+   * the deadline of its call.
    */
   public PalisadeClientBuilder callbackExecutor(Executor executor) {
     callbackExecutor = executor;
@@ -177,7 +179,10 @@ public final class PalisadeClientBuilder {
    * histories. It does not hear how the client renews its leases.
    */
   public PalisadeClientBuilder onCalls(CallListener listener) {
-    callListener = callListener == null ? listener : callListener.and(listener);
+    if (listener != null) {
+      CallListener guarded = new GuardedListener(listener);
+      callListener = callListener == null ? guarded : callListener.and(guarded);
+    }
     return this;
   }
 
@@ -241,25 +246,39 @@ public final class PalisadeClientBuilder {
    *
    * @throws IllegalArgumentException if no endpoint was given, one has http although the client
    *     uses TLS, or the files of {@link #tls(Path)} cannot be used
+   * @throws IllegalStateException if the application's Protobuf, gRPC or Netty is too old
    */
   public PalisadeClient build() {
+    Libraries.requireUsable();
     EngineSettings settings = settings(exactlyOnce ? sessionTtl.toMillis() : 0);
     Identity identity = new Identity(certificate(), authorization);
     Dispatcher dispatcher = new Dispatcher(settings, httpProxy, identity);
     WatchDispatcher watches = new WatchDispatcher(dispatcher.loop(), settings, httpProxy, identity);
     Capacity capacity = new Capacity(maxPendingOperations, maxPendingBytes);
-    Calls calls = new Calls(dispatcher, timeout, capacity, callbackExecutor, acknowledgements);
+    Calls calls =
+        new Calls(
+            dispatcher,
+            timeout,
+            capacity,
+            callbackExecutor,
+            new CallbackWatch(dispatcher),
+            acknowledgements);
     calls.explainTo(stages);
     calls.traceBy(traceParents);
     if (callListener != null) {
       calls.observedBy(callListener);
     }
+    JvmPlatform platform = new JvmPlatform();
     return new PalisadeClient(
         dispatcher,
         watches,
         calls,
         new Ownership(
-            calls, renewals(identity), new JvmPlatform(), OutagePolicy.ofSystemProperty()));
+            calls,
+            renewals(identity),
+            platform,
+            OutagePolicy.ofSystemProperty(),
+            new WatchedDeletions(watches, calls.origins(), platform)));
   }
 
   /** Renewals and releases need no session: they can be sent as often as necessary. */

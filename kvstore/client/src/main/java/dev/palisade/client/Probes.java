@@ -33,10 +33,6 @@ record Probes(List<LeaseProbe> all) {
 
   /** A probe that throws must not end the renewals of other leases. */
   private static boolean succeeds(LeaseProbe probe) {
-    try {
-      return probe.isHealthy();
-    } catch (RuntimeException | Error failed) {
-      return false;
-    }
+    return Callbacks.get(probe, probe::isHealthy, false);
   }
 }

@@ -28,6 +28,7 @@ final class Request<T> {
 
   private Duration patience = Duration.ZERO;
   private Duration hedgeAfter = Duration.ZERO;
+  private boolean isBlocking;
   private volatile long cluster = Origins.UNKNOWN;
 
   /**
@@ -82,6 +83,16 @@ final class Request<T> {
   Request<T> hedgedAfter(Duration delay) {
     hedgeAfter = delay;
     return this;
+  }
+
+  /** Says whether a thread waits for its end, so that it needs no executor for callbacks. */
+  Request<T> blocking(boolean isAwaited) {
+    isBlocking = isAwaited;
+    return this;
+  }
+
+  boolean isBlocking() {
+    return isBlocking;
   }
 
   /** Says which cluster its numbers come from. Call it before the request starts. */

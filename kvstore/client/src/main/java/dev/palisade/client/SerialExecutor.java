@@ -3,7 +3,10 @@ package dev.palisade.client;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
-/** Runs tasks on another executor one after the other, in order. Safe for many threads. */
+/**
+ * Runs tasks on another executor one after the other, in order. Tasks must not throw. Safe for many
+ * threads.
+ */
 final class SerialExecutor implements Executor {
   private final Executor executor;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
@@ -22,7 +25,15 @@ final class SerialExecutor implements Executor {
       }
       running = true;
     }
-    executor.execute(this::runAll);
+    try {
+      executor.execute(this::runAll);
+    } catch (RuntimeException rejected) {
+      synchronized (tasks) {
+        tasks.clear();
+        running = false;
+      }
+      throw rejected;
+    }
   }
 
   private void runAll() {

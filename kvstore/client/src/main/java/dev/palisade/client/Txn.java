@@ -154,6 +154,10 @@ public final class Txn {
    * steps run, whereas {@link #withFence(FenceToken)} refuses the transaction.
    */
   public Txn ifLive(FenceToken token) {
+    if (token.isOfEtcdLock()) {
+      request.addCompares(KeyProofs.proofOf(token));
+      return this;
+    }
     request.addCompares(
         compare(KeyRange.key(token.fence()), Compare.Target.TOKEN, Operator.EQUAL)
             .setNumber(token.token()));

@@ -24,6 +24,9 @@ final class TxnRequests {
    */
   static <T> Request<T> of(
       TxnRequest txn, TxnSettings settings, Function<BranchResult, T> convert) {
+    if (KeyProofs.areNeededFor(settings.guards())) {
+      return KeyProofs.txn(txn, settings, convert);
+    }
     boolean needsWhole = needsWhole(txn);
     if (needsWhole) {
       requireSameMeaningIfWhole(txn);
@@ -57,7 +60,8 @@ final class TxnRequests {
     return both;
   }
 
-  private static TxnRequest.Builder wrap(TxnRequest txn) {
+  /** A transaction whose only step is this one. */
+  static TxnRequest.Builder wrap(TxnRequest txn) {
     TxnRequest.Builder outer = txn.toBuilder().clearCompares().clearSuccess().clearFailure();
     return outer.addSuccess(TxnOperation.newBuilder().setTxn(txn));
   }

@@ -46,6 +46,15 @@ record TxnSettings(
     return compared.stream().mapToLong(FenceToken::cluster).filter(each -> each != Origins.UNKNOWN);
   }
 
+  /** The same without the guards that have the token of this etcd lock. */
+  TxnSettings without(FenceToken proved) {
+    List<FenceToken> rest =
+        guards.stream()
+            .filter(each -> !each.equals(proved) || each.cluster() != proved.cluster())
+            .toList();
+    return new TxnSettings(rest, timeout, leaseCluster, compared);
+  }
+
   /** Both together; the later timeout counts. */
   TxnSettings and(TxnSettings later) {
     return new TxnSettings(

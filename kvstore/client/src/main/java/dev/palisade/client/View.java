@@ -85,6 +85,8 @@ public final class View implements AutoCloseable {
    * Waits for a snapshot at this revision or a later one. The revision need not have changed a key
    * of the view. Listeners may get that snapshot after this call has returned.
    *
+   * @throws ClusterChangedException if this client knows the revision from another cluster than the
+   *     one that answers now, or a restore has dropped it
    * @throws TimedOutException if the time is up; its cause says why the view is out of touch, if it
    *     is
    * @throws RefusedException if the view or the client is closed before, or the thread is
@@ -95,11 +97,20 @@ public final class View implements AutoCloseable {
       throw new IllegalArgumentException("revision must be at least 1, was " + revision);
     }
     requireOtherThread();
+    ViewState reached = awaitState(revision, timeout);
+    long origin = calls.origins().ofRevision(revision);
+    if (differ(origin, reached.cluster())) {
+      requireInherited(revision, origin, reached.cluster());
+    }
+    return snapshotOf(reached);
+  }
+
+  private ViewState awaitState(long revision, Duration timeout) {
     long askNanos = nowNanos();
     long deadlineNanos = askNanos + Timeouts.requirePositive(timeout).toNanos();
     long pauseNanos = FIRST_WAIT_NANOS;
     synchronized (lock) {
-      while (state.revision() < revision) {
+      while (state.revision() < revision || isOfAFormerCluster(state)) {
         long now = nowNanos();
         if (now - deadlineNanos >= 0) {
           throw notReached(revision, timeout).withStackOfCaller();
@@ -111,19 +122,50 @@ public final class View implements AutoCloseable {
         }
         awaitNews(Math.min(deadlineNanos - now, askNanos - now));
       }
-      return snapshot();
+      return state;
     }
+  }
+
+  /** Only the store knows whether it was restored from a backup that has this revision. */
+  private void requireInherited(long revision, long origin, long cluster) {
+    RangeQuery first = RangeQuery.over(range).keysOnly().limit(1);
+    Request<RangeResult> read =
+        KvRequests.range(first, ReadOptions.linearizable().atRevision(revision, origin));
+    boolean isInherited;
+    try {
+      calls.await(read);
+      isInherited = read.cluster() == cluster;
+    } catch (CompactedException gone) {
+      isInherited = gone.compactedRevision() != 0 && calls.origins().current() == cluster;
+    }
+    if (!isInherited) {
+      throw new ClusterChangedException(
+              this + ": revision " + revision + " is one of another cluster; read the keys again",
+              false)
+          .withStackOfCaller();
+    }
+  }
+
+  /** Any answer tells the client of another cluster, but the view must list its keys again. */
+  private boolean isOfAFormerCluster(ViewState shown) {
+    return differ(shown.cluster(), calls.origins().current());
+  }
+
+  private static boolean differ(long cluster, long other) {
+    return cluster != other && cluster != Origins.UNKNOWN && other != Origins.UNKNOWN;
   }
 
   /** Whether it follows the store, and has every write that was acknowledged 5 s ago or earlier. */
   public boolean isInTouch() {
-    return end == null && state.isInTouch(nowNanos());
+    ViewState now = state;
+    return end == null && now.isInTouch(nowNanos()) && !isOfAFormerCluster(now);
   }
 
   /**
    * Returns the newest snapshot if the view is in touch, and otherwise says why it is not.
    *
    * @throws TimedOutException if the cluster has not confirmed it for 5 s
+   * @throws ClusterChangedException until it has listed the keys of a new cluster
    * @throws TooLargeException if the pairs exceed its limit
    * @throws AccessDeniedException if the caller may no longer read and watch them
    * @throws RefusedException for any other refusal, and if the view or the client is closed
@@ -232,7 +274,10 @@ public final class View implements AutoCloseable {
     }
     long now = nowNanos();
     if (shown.isInTouch(now)) {
-      return null;
+      return isOfAFormerCluster(shown)
+          ? new ClusterChangedException(
+              this + ": another cluster answers now; the view lists its keys again", false)
+          : null;
     }
     long millis = (now - shown.confirmedNanos()) / 1_000_000;
     return new TimedOutException(

@@ -4,7 +4,6 @@ import dev.palisade.client.transport.WatchDispatcher;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of some keys. Nothing happens before {@link #subscribe} or {@link #iterator}; each of
@@ -24,33 +23,34 @@ public final class Watch implements Flow.Publisher<Changes> {
   private final WatchDispatcher dispatcher;
   private final KeyRange range;
   private final WatchOptions options;
-  private final @Nullable Executor callbacks;
-  private final WireOrigins origins;
+  private final Calls calls;
 
-  Watch(
-      WatchDispatcher dispatcher,
-      KeyRange range,
-      WatchOptions options,
-      @Nullable Executor callbacks,
-      WireOrigins origins) {
+  Watch(WatchDispatcher dispatcher, KeyRange range, WatchOptions options, Calls calls) {
     this.dispatcher = dispatcher;
     this.range = range;
     this.options = options;
-    this.callbacks = callbacks;
-    this.origins = origins;
+    this.calls = calls;
   }
 
   /**
    * Begins a watch. The subscriber is called on the client's own thread, where it must not block,
-   * unless {@link PalisadeClientBuilder#callbackExecutor} says otherwise.
+   * unless {@link PalisadeClientBuilder#callbackExecutor} says otherwise. Whatever {@code onNext}
+   * throws ends the watch, and is passed to {@code onError}.
    */
   @Override
   public void subscribe(Flow.Subscriber<? super Changes> subscriber) {
     Objects.requireNonNull(subscriber, "subscriber");
-    Executor executor = callbacks == null ? Runnable::run : new SerialExecutor(callbacks);
+    Executor callbacks = calls.callbacks();
+    CallbackWatch watch = calls.watch();
+    Executor executor =
+        callbacks == null ? watch::run : new SerialExecutor(task -> watch.runOn(callbacks, task));
     WatchSubscription subscription =
-        new WatchSubscription(dispatcher, range, options, subscriber, executor, origins);
-    executor.execute(() -> subscriber.onSubscribe(subscription));
+        new WatchSubscription(dispatcher, range, options, subscriber, executor, calls.origins());
+    if (callbacks == null) {
+      subscriber.onSubscribe(subscription);
+    } else {
+      executor.execute(subscription::subscribed);
+    }
     subscription.begin();
   }
 
@@ -59,7 +59,7 @@ public final class Watch implements Flow.Publisher<Changes> {
     WatchIterator iterator = new WatchIterator(dispatcher);
     WatchSubscription subscription =
         new WatchSubscription(
-            dispatcher, range, options, iterator.subscriber(), Runnable::run, origins);
+            dispatcher, range, options, iterator.subscriber(), Runnable::run, calls.origins());
     iterator.subscriber().onSubscribe(subscription);
     subscription.begin();
     return iterator;

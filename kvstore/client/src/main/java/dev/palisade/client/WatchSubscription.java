@@ -89,7 +89,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
               deliver();
             });
     if (!isOpen) { // The watch may have ended before the client did, with items left.
-      callbacks.execute(() -> fail(clientClosed()));
+      signal(() -> fail(clientClosed()));
     }
   }
 
@@ -166,13 +166,31 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
     while (!over && demand > 0 && !items.isEmpty()) {
       Item next = items.remove();
       demand--;
-      callbacks.execute(() -> pass(next));
+      signal(() -> pass(next));
     }
     delivering = false;
     Throwable why = end;
     if (!over && why != null && items.isEmpty()) {
       over = true;
-      callbacks.execute(() -> fail(why));
+      signal(() -> fail(why));
+    }
+  }
+
+  /** An executor that was shut down ends the watch; only this thread is left to say so. */
+  private void signal(Runnable call) {
+    try {
+      callbacks.execute(call);
+    } catch (RuntimeException rejected) {
+      abort(end == null ? rejected : end);
+    }
+  }
+
+  /** The first signal, if it runs on an executor. */
+  void subscribed() {
+    try {
+      subscriber.onSubscribe(this);
+    } catch (Throwable thrown) {
+      abort(thrown);
     }
   }
 
@@ -187,18 +205,19 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
     try {
       subscriber.onNext(item.changes);
       boolean unused = dispatcher.run(engine -> engine.consumed(this, item.bytes));
-    } catch (RuntimeException thrown) {
-      try {
-        fail(thrown);
-      } finally {
-        cancel();
-      }
+    } catch (Throwable thrown) {
+      abort(thrown);
     }
+  }
+
+  private void abort(Throwable why) {
+    fail(why);
+    cancel();
   }
 
   private void fail(Throwable why) {
     if (isSilent.compareAndSet(false, true)) {
-      subscriber.onError(why);
+      Callbacks.run(subscriber, () -> subscriber.onError(why));
     }
   }
 

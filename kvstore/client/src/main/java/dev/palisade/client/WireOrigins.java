@@ -35,6 +35,11 @@ final class WireOrigins {
     return origins.ofLease(lease);
   }
 
+  /** The cluster that has shown a revision to this client. */
+  long ofRevision(long revision) {
+    return origins.ofRevision(revision);
+  }
+
   // Answers. Each is noted at once, because the connections of a client may reach two clusters.
 
   /**

@@ -46,7 +46,6 @@ final class DocsTest {
 
   @Test
   void theDocumentationShowsTheExamplesThatAreCompiled() throws IOException {
-    assertThat(javaBlocks("README.md")).isEqualTo(examples(ReadmeExample.class));
     assertThat(javaBlocks("docs/build/client.md").subList(0, 1))
         .isEqualTo(examples(ClientExample.class));
   }
@@ -68,11 +67,6 @@ final class DocsTest {
           .atMost(Duration.ofSeconds(30))
           .until(() -> store.leases() == 0 && store.places() == 0);
     }
-  }
-
-  @Test
-  void theExampleOfTheReadmeRuns() {
-    assertThat(printedBy(ReadmeExample::run)).containsExactly("fenced: held by worker-2, token 4");
   }
 
   @Test

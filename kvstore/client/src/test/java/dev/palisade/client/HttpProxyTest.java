@@ -3,6 +3,7 @@ package dev.palisade.client;
 import static dev.palisade.proto.kv.Operation.RequestCase.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +91,25 @@ final class HttpProxyTest {
     }
     assertThat(two.received(PUT)).hasSize(1);
     assertThat(askedFor).contains(one.endpoint(), two.endpoint());
+  }
+
+  @Test
+  void aFailureNamesTheProxy() throws IOException {
+    String at = "127.0.0.1:" + proxy.getLocalPort();
+    proxy.close();
+    try (PalisadeClient client =
+        PalisadeClient.builder()
+            .endpoints(one.endpoint())
+            .httpProxy(at)
+            .timeout(Duration.ofMillis(200))
+            .build()) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> client.get("k"))
+                      .hasMessageContaining("through the proxy " + at));
+    }
   }
 
   @Test

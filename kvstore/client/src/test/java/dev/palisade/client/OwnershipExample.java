@@ -32,6 +32,16 @@ final class OwnershipExample {
     // end
   }
 
+  /** The fake store has no locks of keys; the test of the manual's examples runs this one. */
+  static void sharedWithPython(PalisadeClient client) {
+    // begin
+    try (LockHandle held =
+        client.locks().acquire("locks/payroll", AcquireOptions.standard().etcd())) {
+      client.put("payroll/today", "42 rows", WriteOptions.fencedBy(held));
+    }
+    // end
+  }
+
   private static void helpers(PalisadeClient client) {
     LockHandle held = client.locks().acquire("rows", AcquireOptions.standard());
     FenceToken before = held.token();

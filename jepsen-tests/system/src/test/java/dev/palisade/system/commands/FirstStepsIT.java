@@ -48,7 +48,7 @@ class FirstStepsIT {
     for (int round = 0; round < 2; round++) {
       try (PalisadeClient client = plain.client()) {
         ManualExamples.run(folder, client, endpoint + "," + endpoint);
-        assertThat(client.get("report/today").text()).contains("on time");
+        assertThat(client.get("payroll/today").text()).contains("42 rows");
         assertThat(client.get("export/today").text()).contains("43 rows");
       }
     }

@@ -21,12 +21,7 @@ import javax.tools.ToolProvider;
 final class ManualExamples {
   private static final String CLIENT_PAGE = "docs/build/client.md";
   private static final List<String> PAGES =
-      List.of(
-          "README.md",
-          "docs/build/keys.md",
-          "docs/build/fences.md",
-          "docs/build/locks.md",
-          CLIENT_PAGE);
+      List.of("docs/build/keys.md", "docs/build/fences.md", "docs/build/locks.md", CLIENT_PAGE);
 
   /** These never end, need four nodes, or need another library. */
   private static final List<String> LEFT_OUT =

@@ -2,6 +2,7 @@ package dev.palisade.cli.hold;
 
 import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.kv.FenceOptions;
 import dev.palisade.cli.local.AtExit;
 import dev.palisade.cli.watchdog.GuardedCommand;
 import dev.palisade.cli.watchdog.GuardedCommand.Detached;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The command gets these environment variables:",
       "  PALISADE_FENCE      NAME:TOKEN, for 'palisade put KEY VALUE --fence \"$$PALISADE_FENCE\"'",
+      "                      with --etcd, NAME:TOKEN@LEASE, which proves the lock's key",
       "  PALISADE_TOKEN      the fencing token, higher than those of all earlier holders",
       "  PALISADE_ENDPOINTS  the cluster",
       "  PALISADE_CLUSTER    its identity, so that no other cluster accepts PALISADE_FENCE",
@@ -82,6 +84,13 @@ public final class LockCommand implements Callable<Integer> {
   private boolean shared;
 
   @Option(
+      names = "--etcd",
+      description =
+          "Take the lock that 'etcdctl lock' and the files for Python, Go and Node take. It and the"
+              + " native lock of that name do not exclude each other.")
+  private boolean etcd;
+
+  @Option(
       names = "--holder",
       paramLabel = "TEXT",
       description = "Name of the holder, shown to other clients. Default: the process id.")
@@ -99,13 +108,17 @@ public final class LockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (etcd && shared) {
+      throw new IllegalArgumentException(
+          "--etcd and --shared cannot be combined, because an etcd lock has one holder; leave one out");
+    }
     Detached detached = allowDetached ? Detached.ALLOWED : Detached.ENDED;
     try (GuardedCommand guarded = new GuardedCommand(options, ttl, detached)) {
       long startNanos = System.nanoTime();
       try (PalisadeClient client = Standby.connect(options, () -> waitsOn(startNanos));
           AtExit giveBack = new AtExit(() -> giveBack(guarded, client));
           LockHandle held = acquire(client, startNanos)) {
-        return guarded.run(command, variables(held), held);
+        return guarded.run(command, variables(held, client), held);
       }
     }
   }
@@ -138,14 +151,19 @@ public final class LockCommand implements Callable<Integer> {
     if (holder != null) {
       how = how.holder(holder);
     }
+    if (etcd) {
+      how = how.etcd();
+    }
     return client.locks().acquire(name, shared ? how.shared() : how);
   }
 
-  private Map<String, String> variables(LockHandle held) {
+  private Map<String, String> variables(LockHandle held, PalisadeClient client) {
     Map<String, String> variables = new LinkedHashMap<>();
-    variables.put("PALISADE_FENCE", held.name() + ":" + held.token().token());
+    variables.put("PALISADE_FENCE", FenceOptions.TokenText.of(held));
     variables.put("PALISADE_TOKEN", Long.toString(held.token().token()));
-    variables.put("PALISADE_CLUSTER", Long.toUnsignedString(held.token().cluster()));
+    variables.put(
+        "PALISADE_CLUSTER",
+        Long.toUnsignedString(etcd ? client.cluster() : held.token().cluster()));
     variables.putAll(options.asVariables());
     return variables;
   }

@@ -35,6 +35,9 @@ public final class WatchEngine {
 
   private static final long LONGEST_STALL_NANOS = 32_000_000_000L;
 
+  /** Many views share the requests for progress. */
+  private static final long ASK_NANOS = 10_000_000;
+
   private final EngineSettings settings;
   private final Timers timers;
   private final RandomGenerator random;
@@ -109,11 +112,16 @@ public final class WatchEngine {
     }
   }
 
-  /** Asks the node for a progress mark now, unless it still owes one. */
+  /**
+   * Asks the node for a progress mark now, unless it was just asked. While a watch is behind, the
+   * node owes that mark, but each request gets one for the other watches.
+   */
   public void askForProgress() {
     Link to = link;
-    if (to != null && !open.isEmpty() && !to.owesProgress) {
+    long now = timers.nanoTime();
+    if (to != null && !open.isEmpty() && (!to.owesProgress || now - to.askedNanos >= ASK_NANOS)) {
       to.owesProgress = true;
+      to.askedNanos = now;
       to.stream.send(WatchRequest.newBuilder().setProgress(true).build());
     }
   }
@@ -355,6 +363,7 @@ public final class WatchEngine {
     private final ChangeStream stream;
     private boolean isOpen;
     private boolean owesProgress;
+    private long askedNanos;
     private boolean isAmidRevision;
     private long lastChangeNanos;
 

@@ -12,9 +12,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.util.Objects;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -61,6 +64,7 @@ public final class Channels {
   private final @Nullable SslContext tls;
   private final @Nullable String authorization;
   private final ConcurrentHashMap<String, Connection> connections = new ConcurrentHashMap<>();
+  private volatile @Nullable Throwable openFailure;
   private volatile boolean closed;
 
   /**
@@ -113,7 +117,60 @@ public final class Channels {
     return connections.size() > 1 ? HANDSHAKE_NANOS : 0;
   }
 
+  /** Why a call to this endpoint has failed, for its caller. */
+  String describe(String endpoint, Status status) {
+    Throwable cause = status.getCause();
+    if (cause != null && (cause instanceof Error || status.getCode() == Status.Code.INTERNAL)) {
+      openFailure = cause; // gRPC or Netty has caught it.
+    }
+    return StatusText.of(status) + wayTo(endpoint);
+  }
+
+  /** The application may not know that the JVM's settings send these calls to a proxy. */
+  private String wayTo(String endpoint) {
+    if (httpProxy != null) {
+      return ", through the proxy " + httpProxy.getHostString() + ":" + httpProxy.getPort();
+    }
+    try {
+      ProxySelector proxies = ProxySelector.getDefault();
+      Proxy proxy =
+          proxies == null
+              ? Proxy.NO_PROXY
+              : proxies.select(URI.create("https://" + endpoint)).get(0);
+      return proxy.address() instanceof InetSocketAddress at
+          ? ", through the proxy %s:%d of the JVM's https.proxyHost; to bypass it, add the node to http.nonProxyHosts"
+              .formatted(at.getHostString(), at.getPort())
+          : "";
+    } catch (RuntimeException noUri) {
+      return "";
+    }
+  }
+
+  /** What this process last threw when it opened a connection. */
+  @Nullable Throwable openFailure() {
+    return openFailure;
+  }
+
+  /** A node has answered, so this process can open connections. */
+  void connected() {
+    openFailure = null;
+  }
+
+  /** Runs on the loop's thread, where an exception would reach no caller. */
   private ManagedChannel open(String endpoint) {
+    try {
+      GrpcDefaults.restore();
+      return build(endpoint);
+    } catch (ReflectiveOperationException
+        | RuntimeException
+        | LinkageError
+        | ServiceConfigurationError failure) {
+      openFailure = failure;
+      return new FailedChannel(failure, loop);
+    }
+  }
+
+  private ManagedChannel build(String endpoint) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("dns:///" + endpoint.replace("[", "%5B").replace("]", "%5D"))
             .userAgent("palisade-java"); // Tells a node that these batches need no order.
@@ -170,11 +227,15 @@ public final class Channels {
     }
     // A name may still be resolved; its end needs the event loop.
     long until = System.nanoTime() + CLOSE_NANOS;
+    boolean wasInterrupted = Thread.interrupted();
     try {
       for (Connection each : connections.values()) {
         each.awaitEnd(until);
       }
     } catch (InterruptedException interrupt) {
+      wasInterrupted = true;
+    }
+    if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
   }

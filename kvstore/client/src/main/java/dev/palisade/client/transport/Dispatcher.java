@@ -1,5 +1,6 @@
 package dev.palisade.client.transport;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.palisade.client.engine.Call;
 import dev.palisade.client.engine.Circuits;
 import dev.palisade.client.engine.ClientEngine;
@@ -88,6 +89,11 @@ public final class Dispatcher implements EngineThread, AutoCloseable {
     return loop.isCurrent();
   }
 
+  @Override
+  public @Nullable Throwable openFailure() {
+    return channels.openFailure();
+  }
+
   /** The state of the circuit breaker of each endpoint that was tried. */
   public Map<String, Circuits.State> circuits() {
     return engine.circuits();
@@ -142,11 +148,8 @@ public final class Dispatcher implements EngineThread, AutoCloseable {
           engine.close(ended::countDown);
         });
     if (!loop.isCurrent()) {
-      try {
-        boolean unused = ended.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException interrupt) {
-        Thread.currentThread().interrupt();
-      }
+      boolean unused =
+          Uninterruptibles.awaitUninterruptibly(ended, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     }
     channels.closeAll();
     if (tls != null) {

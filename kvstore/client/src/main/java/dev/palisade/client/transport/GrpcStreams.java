@@ -28,7 +28,7 @@ final class GrpcStreams implements Streams {
   public void askStatus(String endpoint, long timeoutMillis, StatusListener listener) {
     NodeGrpc.newStub(channels.to(endpoint))
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-        .status(StatusRequest.getDefaultInstance(), new Answer(listener));
+        .status(StatusRequest.getDefaultInstance(), new Answer(endpoint, listener));
   }
 
   @Override
@@ -37,10 +37,12 @@ final class GrpcStreams implements Streams {
   }
 
   private final class Answer implements StreamObserver<StatusResponse> {
+    private final String endpoint;
     private final StatusListener listener;
     private boolean answered;
 
-    Answer(StatusListener listener) {
+    Answer(String endpoint, StatusListener listener) {
+      this.endpoint = endpoint;
       this.listener = listener;
     }
 
@@ -49,6 +51,7 @@ final class GrpcStreams implements Streams {
       loop.run(
           () -> {
             answered = true;
+            channels.connected();
             listener.answered(status);
           });
     }
@@ -68,7 +71,7 @@ final class GrpcStreams implements Streams {
             } else if (hint != null) {
               listener.wrongPort(hint);
             } else {
-              listener.failed(StatusText.of(status));
+              listener.failed(channels.describe(endpoint, status));
             }
           });
     }

@@ -4,9 +4,7 @@ import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,14 +127,14 @@ final class Permit {
     return ended;
   }
 
-  /** Ends the permit. Never throws: if the store does not answer, the lease runs out. */
+  /**
+   * Ends the permit. Never throws: if the store does not answer, the lease runs out. An interrupt
+   * only stays set, or the client could be closed before it has sent the request.
+   */
   void endAndWait() {
-    try {
-      end().get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException runsOut) {
-      // Nothing renews it any more.
-    }
+    end()
+        .handle((ended, failure) -> true)
+        .completeOnTimeout(false, LONGEST_WAIT_SECONDS, TimeUnit.SECONDS)
+        .join();
   }
 }

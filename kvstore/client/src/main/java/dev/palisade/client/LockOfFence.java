@@ -1,0 +1,27 @@
+package dev.palisade.client;
+
+import java.time.Duration;
+
+/** A native lock: the store keeps its queue, and its leader answers when a wait is over. */
+record LockOfFence(String lock, AcquireOptions options) implements LockKind {
+  @Override
+  public Request<Place> join(long lease, long cluster, Duration atMost) {
+    return LockRequests.acquire(lock, lease, options, atMost).of(cluster);
+  }
+
+  @Override
+  public Request<Place> look(
+      long lease, long cluster, long ticket, Duration atMost, Duration timeout) {
+    return LockRequests.await(lock, ticket, atMost, timeout).of(cluster);
+  }
+
+  @Override
+  public void beforeLook(Place place, long cluster, Duration atMost, Runnable look) {
+    look.run();
+  }
+
+  @Override
+  public FenceToken tokenOf(long lease, long cluster, long token) {
+    return new FenceToken(lock, token, cluster);
+  }
+}

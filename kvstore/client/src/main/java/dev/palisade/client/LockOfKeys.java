@@ -1,0 +1,137 @@
+package dev.palisade.client;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.client.engine.Call;
+import dev.palisade.proto.kv.Compare;
+import dev.palisade.proto.kv.Consistency;
+import dev.palisade.proto.kv.FenceState;
+import dev.palisade.proto.kv.KeyValue;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnPut;
+import dev.palisade.proto.kv.TxnRequest;
+import dev.palisade.proto.kv.TxnResponse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The lock that etcd's clients take. Each contender puts the key NAME/LEASE, and holds the lock
+ * once no older key is left below NAME/. The create revision of that key is its ticket and its
+ * token. Every answer begins with the oldest key, and then has the one before the contender's.
+ */
+record LockOfKeys(String lock, AcquireOptions options, Deletions deletions) implements LockKind {
+  /** Tells when a key may be gone. */
+  interface Deletions {
+    /** Runs {@code then} once: after a deletion of the key behind this revision, or in any case. */
+    void await(ByteString key, long revision, long cluster, Duration atMost, Runnable then);
+  }
+
+  @Override
+  public Request<Place> join(long lease, long cluster, Duration atMost) {
+    TxnPut.Builder put =
+        TxnPut.newBuilder()
+            .setKey(KeyProofs.keyOf(lock, lease))
+            .setValue(ByteString.copyFromUtf8(options.holder()))
+            .setLease(lease);
+    TxnRequest.Builder txn = reading(0).addSuccess(TxnOperation.newBuilder().setPut(put));
+    if (options.waitsNot()) {
+      KeyRange queue = KeyProofs.queueOf(lock);
+      txn.addCompares(
+          Compare.newBuilder()
+              .setKey(queue.from())
+              .setRangeEnd(queue.end())
+              .setTarget(Compare.Target.VERSION)
+              .setOperator(Compare.Operator.EQUAL));
+    }
+    return request(
+        txn,
+        atMost,
+        lease,
+        cluster,
+        answer -> {
+          if (!answer.getSucceeded()) {
+            throw Refusals.held("lock '" + lock + "'", holderIn(answer));
+          }
+          return placeIn(answer, answer.getRevision());
+        });
+  }
+
+  @Override
+  public Request<Place> look(
+      long lease, long cluster, long ticket, Duration atMost, Duration timeout) {
+    TxnRequest.Builder txn =
+        reading(ticket - 1)
+            .addCompares(KeyProofs.proofOf(tokenOf(lease, cluster, ticket)))
+            .setRead(Consistency.LINEARIZABLE);
+    return request(txn, timeout, lease, cluster, answer -> placeIn(answer, ticket));
+  }
+
+  @Override
+  public void beforeLook(Place place, long cluster, Duration atMost, Runnable look) {
+    deletions.await(place.ahead(), place.revision(), cluster, atMost, look);
+  }
+
+  @Override
+  public FenceToken tokenOf(long lease, long cluster, long token) {
+    return FenceToken.ofEtcdLock(lock, lease, token);
+  }
+
+  /** Reads the oldest key, and the newest that was created up to this revision; 0 for any. */
+  private TxnRequest.Builder reading(long upToRevision) {
+    RangeQuery oldest = KeyProofs.oldestOf(lock);
+    RangeQuery newest = oldest.descending().keysOnly();
+    return TxnRequest.newBuilder()
+        .setWhole(true)
+        .addSuccess(TxnStep.range(oldest).operation())
+        .addSuccess(
+            TxnStep.range(upToRevision == 0 ? newest : newest.maxCreateRevision(upToRevision))
+                .operation())
+        .addFailure(TxnStep.range(oldest).operation());
+  }
+
+  private Request<Place> request(
+      TxnRequest.Builder txn,
+      Duration timeout,
+      long lease,
+      long cluster,
+      Function<TxnResponse, Place> reader) {
+    TxnRequest sent = txn.build();
+    return new Request<>(
+        Result.OutcomeCase.TXN,
+        sent.hasRead() ? Call.Kind.REPEATABLE : Call.Kind.MUTATION,
+        Optional.of(timeout),
+        sent,
+        operation -> operation.setTxn(sent).setLeaseCluster(cluster),
+        result -> {
+          // A backup has the key, but its cluster may have given the lock to another since.
+          if (cluster != Origins.UNKNOWN && result.getCluster() != cluster) {
+            throw new LeaseLostException(
+                "lock '" + lock + "': another cluster answers", lease, LossReason.CLUSTER_CHANGED);
+          }
+          return reader.apply(result.getTxn());
+        });
+  }
+
+  private Place placeIn(TxnResponse answer, long ticket) {
+    Optional<KeyValue> ahead =
+        answer.getSucceeded()
+            ? firstOf(answer, 1).filter(key -> key.getCreateRevision() < ticket)
+            : Optional.empty();
+    return new Place(
+        ticket,
+        answer.getSucceeded() && ahead.isEmpty() ? ticket : 0,
+        ahead.isPresent(),
+        holderIn(answer),
+        ahead.map(KeyValue::getKey).orElse(ByteString.EMPTY),
+        answer.getRevision());
+  }
+
+  private FenceState holderIn(TxnResponse answer) {
+    return KeyProofs.stateOf(lock, firstOf(answer, 0).map(WireResults::keyValue));
+  }
+
+  private static Optional<KeyValue> firstOf(TxnResponse answer, int step) {
+    return answer.getResults(step).getRange().getKvsList().stream().findFirst();
+  }
+}
