@@ -70,14 +70,7 @@ public record Warnings(ClusterStatus cluster) {
 
   /** Names the prefixes below which any node has seen a value as the only proof of a lock. */
   Optional<Finding> ofProofs() {
-    List<String> prefixes =
-        cluster.nodes().stream()
-            .flatMap(node -> node.getChecksList().stream())
-            .filter(check -> check.getName().equals("proved-by-value"))
-            .map(HealthCheck::getDetail)
-            .distinct()
-            .sorted()
-            .toList();
+    List<String> prefixes = detailsOf("proved-by-value");
     return prefixes.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -85,6 +78,28 @@ public record Warnings(ClusterStatus cluster) {
                 "A lock is proved by its value",
                 "Writes below %s compare only the value of their lock. If a value repeats, a write from an earlier turn lands. Let the programs compare the revision that their own lock returned, and then repeat 'palisade fence protect' with --require-revision."
                     .formatted(String.join(", ", prefixes))));
+  }
+
+  /** Names the locks that any node has seen in use as a native lock and as an etcd lock. */
+  Optional<Finding> ofMixedLocks() {
+    List<String> names = detailsOf("mixed-locks");
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                "Two locks have one name",
+                "Within the last hour, clients have used %s both as a native lock and as an etcd lock. The two do not exclude each other. Let Java take the lock with AcquireOptions.etcd(), and scripts with 'palisade lock --etcd'."
+                    .formatted(String.join(", ", names))));
+  }
+
+  private List<String> detailsOf(String check) {
+    return cluster.nodes().stream()
+        .flatMap(node -> node.getChecksList().stream())
+        .filter(each -> each.getName().equals(check))
+        .map(HealthCheck::getDetail)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** The warnings of limits that are nearly reached. */

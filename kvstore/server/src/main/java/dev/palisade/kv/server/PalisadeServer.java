@@ -338,7 +338,13 @@ public final class PalisadeServer implements AutoCloseable {
             state,
             leadership,
             new NodeService.Helpers(
-                timer, clients, longReads, figures, edge.adminRequests(), evictions.evictions())));
+                timer,
+                clients,
+                longReads,
+                figures,
+                edge.adminRequests(),
+                evictions.evictions(),
+                edge::keyLocks)));
     services.add(snapshots);
     services.add(
         new DiagnosticsService(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.forward.AdminRequests;
+import dev.palisade.kv.edge.load.ClientTrail.KeyLock;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.read.RangeReader.LongRead;
@@ -48,10 +49,12 @@ import dev.palisade.raft.replica.spi.StateComparison;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The status of this node in any role, and the actions of operators. */
 public final class NodeService extends NodeGrpc.NodeImplBase {
@@ -85,7 +88,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
       LongReads longReads,
       ServerFigures figures,
       AdminRequests adminRequests,
-      Evictions evictions) {}
+      Evictions evictions,
+      Supplier<List<KeyLock>> keyLocks) {}
 
   public NodeService(
       ServerConfig config,
@@ -96,7 +100,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     this.config = config;
     this.replica = replica;
     this.state = state;
-    statusCalls = new StatusCalls(state::machine);
+    statusCalls = new StatusCalls(state::machine, helpers.keyLocks());
     this.leadership = leadership;
     timer = helpers.timer();
     clients = helpers.clients();

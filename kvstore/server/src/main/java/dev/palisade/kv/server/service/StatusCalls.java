@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.load.ClientTrail.KeyLock;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.proto.kv.Error;
@@ -17,10 +18,12 @@ final class StatusCalls {
   private record Call(LoopObserver<StatusResponse> observer, Proof caller, boolean wantsTerms) {}
 
   private final Supplier<KvStateMachine> machine;
+  private final Supplier<List<KeyLock>> keyLocks;
   private List<Call> waiting = new ArrayList<>();
 
-  StatusCalls(Supplier<KvStateMachine> machine) {
+  StatusCalls(Supplier<KvStateMachine> machine, Supplier<List<KeyLock>> keyLocks) {
     this.machine = machine;
+    this.keyLocks = keyLocks;
   }
 
   /** Adds a call; returns true if it is the first one, which must ask for the status. */
@@ -40,13 +43,17 @@ final class StatusCalls {
     StatusResponse withTerms =
         calls.stream().anyMatch(Call::wantsTerms) ? withTerms(status) : status;
     KvStateMachine state = machine.get();
+    List<byte[]> mixed =
+        MixedLocks.among(keyLocks.get(), state.ownership(), System.currentTimeMillis());
     for (Call call : calls) {
-      call.observer.answer(
+      StatusResponse warned =
           ValueProofs.addedTo(
               call.wantsTerms ? withTerms : status,
               state.provedByValue(),
               state.policy(),
-              call.caller));
+              call.caller);
+      call.observer.answer(
+          ValueProofs.addedTo(warned, "mixed-locks", mixed, state.policy(), call.caller));
     }
   }
 

@@ -18,17 +18,19 @@ final class ValueProofs {
 
   static StatusResponse addedTo(
       StatusResponse status, List<byte[]> prefixes, Policy policy, Proof caller) {
+    return addedTo(status, "proved-by-value", prefixes, policy, caller);
+  }
+
+  /** The same for another warning that names keys. */
+  static StatusResponse addedTo(
+      StatusResponse status, String check, List<byte[]> prefixes, Policy policy, Proof caller) {
     if (prefixes.isEmpty()) {
       return status;
     }
     StatusResponse.Builder warned = status.toBuilder();
     for (byte[] prefix : prefixes) {
       if (sees(caller, Interval.ofPrefix(prefix), policy)) {
-        warned
-            .addChecksBuilder()
-            .setName("proved-by-value")
-            .setPassed(true)
-            .setDetail(Keys.show(prefix));
+        warned.addChecksBuilder().setName(check).setPassed(true).setDetail(Keys.show(prefix));
       }
     }
     return warned.build();
