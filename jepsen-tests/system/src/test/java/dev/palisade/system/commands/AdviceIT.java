@@ -38,11 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock(ProcessCluster.SHARED)
 class AdviceIT {
   private static final Pattern STATEMENT =
-      Pattern.compile(
-          "token \\d+ is held by .*|never look it up before a write|a key is no proof .*|the transaction is: .*");
+      Pattern.compile("token \\d+ is held by .*|never look it up before a write");
   private static final Pattern SHOW_OWN_PROOF =
       Pattern.compile(
-          "(give|add --fence|write in a transaction) .* that your own .* returned before this work began");
+          "(give|add --fence|write in a transaction) .* that your own .* returned before this work began(, or stop this work)?");
   private static final Pattern STOP =
       Pattern.compile(
           "(if you have none, or it fails, )?stop this work(, and drop its results)?|begin no work until .* it is free");
@@ -56,6 +55,7 @@ class AdviceIT {
       for (String clause : Pattern.compile("; ").splitAsStream(refusal.strip()).skip(1).toList()) {
         if (SHOW_OWN_PROOF.matcher(clause).matches()) {
           withOwnProof.run();
+          stops |= clause.endsWith(", or stop this work");
         } else if (STOP.matcher(clause).matches()) {
           stops = true;
         } else if (!STATEMENT.matcher(clause).matches()) {

@@ -59,9 +59,13 @@ public final class Failures {
   private static CommandFailed notHolder(UnguardedException refusal) {
     return new CommandFailed(
         ExitCode.FENCED,
-        "refused: "
-            + refusal.getMessage()
-            + "; the transaction is: palisade txn --whole --if 'create(YOUR_KEY) = REVISION' --then 'put KEY VALUE'",
+        ("refused: key '%s' lies below the protected prefix '%s', but the write does not prove the etcd lock '%s';"
+                + " add --fence with the $PALISADE_FENCE that your own 'palisade lock --etcd' returned before this work began%s")
+            .formatted(
+                refusal.key(),
+                refusal.prefix(),
+                refusal.lockKey().orElseThrow(),
+                WireErrors.OR_STOP),
         Optional.of(
             Json.object()
                 .put("reason", "unguarded")

@@ -34,9 +34,8 @@ public final class WireErrors {
   public static final String OWN_PROOF =
       "never look it up before a write; if you have none, or it fails, stop this work";
 
-  /** For a client that holds its lock and compares its key, but is refused. */
-  public static final String HOLDER_RULES =
-      "a key is no proof if it predates a restore, and a key NAME/ID needs a lease and --lock-key NAME";
+  /** Ends the advice to prove a lock. */
+  public static final String OR_STOP = ", or stop this work";
 
   /** The shortest pause that a client is asked for after a refusal. */
   public static final long LEAST_RETRY_MILLIS = 20;
@@ -122,13 +121,12 @@ public final class WireErrors {
   private static Error notHolder(Outcome.NotHolder refusal) {
     return refused(
             ErrorCode.UNGUARDED,
-            "key %s lies below the protected prefix %s; write in a transaction that compares the create revision that your own lock %s returned before this work began; %s; %s"
+            "key %s lies below the protected prefix %s, but the write does not prove the etcd lock %s; write in a transaction that compares the create revision that your own lock returned before this work began%s"
                 .formatted(
                     Keys.show(refusal.key()),
                     Keys.show(refusal.prefix()),
                     Keys.show(refusal.lock().key()),
-                    OWN_PROOF,
-                    HOLDER_RULES))
+                    OR_STOP))
         .setUnguarded(
             UnguardedDetail.newBuilder()
                 .setKey(WireValues.bytes(refusal.key()))

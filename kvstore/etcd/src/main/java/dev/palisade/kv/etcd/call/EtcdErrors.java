@@ -125,15 +125,13 @@ public final class EtcdErrors {
     if (detail.getLockKey().isEmpty() && detail.getFence().isEmpty()) {
       return error.getMessage(); // The caller may not see what protects the prefix.
     }
-    String proof =
-        detail.getLockKey().isEmpty()
-            ? FenceKeys.compareOf(detail.getFence())
-                + " before this work began; "
-                + WireErrors.OWN_PROOF
-            : "create(\"KEY\") = \"REVISION\", with the revision that your own lock %s returned before this work began; %s; %s"
-                .formatted(
-                    show(detail.getLockKey()), WireErrors.OWN_PROOF, WireErrors.HOLDER_RULES);
-    return "key %s lies below the protected prefix %s; write in a transaction that compares %s"
-        .formatted(show(detail.getKey()), show(detail.getPrefix()), proof);
+    String what =
+        "key %s lies below the protected prefix %s"
+            .formatted(show(detail.getKey()), show(detail.getPrefix()));
+    return detail.getLockKey().isEmpty()
+        ? "%s; write in a transaction that compares %s before this work began; %s"
+            .formatted(what, FenceKeys.compareOf(detail.getFence()), WireErrors.OWN_PROOF)
+        : "%s, but the write does not prove the lock %s; write in a transaction that compares create(\"KEY\") with the revision that your own lock returned before this work began%s"
+            .formatted(what, show(detail.getLockKey()), WireErrors.OR_STOP);
   }
 }

@@ -14,7 +14,9 @@ public final class FenceKeys {
   /** The key of a fence is this text and its name. */
   public static final String PREFIX = "palisade/fences/";
 
-  /** Carries tokens as {@code NAME=TOKEN}; several are separated by commas. */
+  /**
+   * Carries tokens as {@code NAME:TOKEN} or {@code NAME=TOKEN}; several are separated by commas.
+   */
   public static final String HEADER = "palisade-fence";
 
   /** Why such a key cannot be watched. */
@@ -24,7 +26,7 @@ public final class FenceKeys {
           + " stand for fences and have no events; to see the holder, get the key";
 
   private static final ByteString PREFIX_BYTES = ByteString.copyFromUtf8(PREFIX);
-  private static final Pattern TOKEN = Pattern.compile("(.+)=([1-9][0-9]{0,17})");
+  private static final Pattern TOKEN = Pattern.compile("(.+)[:=]([1-9][0-9]{0,17})");
 
   private FenceKeys() {}
 
@@ -79,7 +81,7 @@ public final class FenceKeys {
         if (!token.matches()) {
           throw EtcdErrors.own(
               Status.INVALID_ARGUMENT,
-              "invalid header %s '%s'; expected NAME=TOKEN, with a token of at least 1"
+              "invalid header %s '%s'; expected NAME:TOKEN, with a token of at least 1"
                   .formatted(HEADER, part));
         }
         guards.add(

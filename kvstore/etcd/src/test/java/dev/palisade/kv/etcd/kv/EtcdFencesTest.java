@@ -72,6 +72,7 @@ class EtcdFencesTest {
     protect("header/", "header");
 
     carrying("header=" + token).put(put("header/a", "1").build());
+    carrying("header:" + token).put(put("header/a", "1").build());
     take("header", "b");
 
     assertThat(errorOf(() -> carrying("header=" + token).put(put("header/a", "2").build())))

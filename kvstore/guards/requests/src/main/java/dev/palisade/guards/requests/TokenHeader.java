@@ -6,7 +6,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A fencing token as a header: {@code palisade-fence: report#7}, the name as in a URL. */
+/**
+ * A fencing token as a header: {@code palisade-fence: report#7}, the name as in a URL. A service
+ * also takes {@code report:7}, as the command and the etcd port do.
+ */
 public final class TokenHeader {
   /** The name of the header, over gRPC and HTTP. */
   public static final String NAME = "palisade-fence";
@@ -20,14 +23,15 @@ public final class TokenHeader {
 
   /** The token of this fence in a header; null if there is none, or it is not valid. */
   static @Nullable FenceToken decode(@Nullable String value, String fence) {
-    if (value == null || !value.matches("[^#]+#[0-9]{1,18}")) {
+    if (value == null || !value.matches("([^#]+#|.+:)[0-9]{1,18}")) {
       return null;
     }
-    int hash = value.indexOf('#');
+    int mark = Math.max(value.lastIndexOf('#'), value.lastIndexOf(':'));
+    String name = value.substring(0, mark);
     try {
-      String name = URLDecoder.decode(value.substring(0, hash), StandardCharsets.UTF_8);
-      return name.equals(fence)
-          ? new FenceToken(name, Long.parseLong(value.substring(hash + 1)))
+      boolean isPlain = value.charAt(mark) == ':' && name.equals(fence);
+      return isPlain || URLDecoder.decode(name, StandardCharsets.UTF_8).equals(fence)
+          ? new FenceToken(fence, Long.parseLong(value.substring(mark + 1)))
           : null;
     } catch (IllegalArgumentException invalid) {
       return null;
