@@ -51,6 +51,7 @@
     <module>kvstore/client</module>
     <module>kvstore/client-micrometer</module>
     <module>kvstore/client-relocation</module>
+    <module>kvstore/client-standalone</module>
     <module>kvstore/bom</module>
     <module>kvstore/guards/jdbc</module>
     <module>kvstore/guards/kafka</module>

@@ -29,7 +29,7 @@ final class Containers {
       cp "$repository/scripts/palisade" bin/
       cp "$repository"/kvstore/cli/src/main/resources/dev/palisade/cli/local/*.options options/
       for each in options/*; do echo -XX:TieredStopAtLevel=1 >>$each; done
-      cp "$repository"/kvstore/cli/src/main/resources/dev/palisade/cli/local/memory.sh options/
+      cp "$repository"/kvstore/cli/src/main/resources/dev/palisade/cli/local/*.sh options/
       chmod -R a+rX ../..
       echo 'hosts: files' >../../../nsswitch.conf
       """;

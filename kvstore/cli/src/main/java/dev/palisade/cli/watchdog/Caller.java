@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  */
 final class Caller {
   private static final String VARIABLE = "PALISADE_CALLER_";
+  private static final List<String> CHANGED_BY_LAUNCHER =
+      List.of("LC_ALL", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   private Caller() {}
 
@@ -62,11 +64,13 @@ final class Caller {
       return List.of(new String(HexFormat.of().parseHex(hex), ISO_8859_1).split("\0", 0));
     }
     Map<String, String> variables = new HashMap<>(System.getenv());
-    String locale = variables.get(VARIABLE + "LC_ALL");
-    if (locale != null) {
-      variables.remove("LC_ALL");
-      if (!locale.isEmpty()) {
-        variables.put("LC_ALL", locale);
+    for (String name : CHANGED_BY_LAUNCHER) {
+      String before = variables.get(VARIABLE + name);
+      if (before != null) {
+        variables.remove(name);
+        if (!before.isEmpty()) {
+          variables.put(name, before);
+        }
       }
     }
     return listOf(variables);

@@ -1,0 +1,147 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.palisade</groupId>
+    <artifactId>palisade-parent</artifactId>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>palisade-client-standalone</artifactId>
+  <name>Palisade: Java client without dependencies</name>
+  <description>The Java client of Palisade with its own copies of gRPC, Netty, Protobuf and Guava</description>
+  <properties>
+    <module.name>dev.palisade.client</module.name>
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
+  <dependencies>
+    <!-- Copied into this archive with all that it needs, so applications must not get it as well. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <!-- The input of the next plugin must not be its output of an earlier build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <!-- Annotations are not needed at run time. -->
+          <artifactSet>
+            <includes>
+              <include>dev.palisade:*</include>
+              <include>io.grpc:*</include>
+              <include>io.netty:*</include>
+              <include>io.perfmark:*</include>
+              <include>com.google.protobuf:*</include>
+              <include>com.google.api.grpc:*</include>
+              <include>com.google.guava:*</include>
+              <include>com.google.code.gson:*</include>
+            </includes>
+          </artifactSet>
+          <filters>
+            <!-- These would keep their names, and so could clash with the application's. -->
+            <filter>
+              <artifact>*:*</artifact>
+              <excludes>
+                <exclude>**/module-info.class</exclude>
+                <exclude>**/*.proto</exclude>
+                <exclude>META-INF/INDEX.LIST</exclude>
+                <exclude>META-INF/io.netty.versions.properties</exclude>
+                <exclude>META-INF/maven/**</exclude>
+                <exclude>META-INF/native-image/**</exclude>
+                <exclude>META-INF/proguard/**</exclude>
+                <exclude>META-INF/services/reactor.*</exclude>
+                <exclude>META-INF/versions/**</exclude>
+              </excludes>
+            </filter>
+            <!-- Of these two thousand classes, gRPC uses only the details of errors. -->
+            <filter>
+              <artifact>com.google.api.grpc:*</artifact>
+              <includes>
+                <include>com/google/rpc/*</include>
+              </includes>
+            </filter>
+          </filters>
+          <transformers>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+          </transformers>
+          <relocations>
+            <relocation>
+              <pattern>com.google</pattern>
+              <shadedPattern>dev.palisade.shaded.com.google</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.grpc</pattern>
+              <shadedPattern>dev.palisade.shaded.io.grpc</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.netty</pattern>
+              <shadedPattern>dev.palisade.shaded.io.netty</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.perfmark</pattern>
+              <shadedPattern>dev.palisade.shaded.io.perfmark</shadedPattern>
+            </relocation>
+          </relocations>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <!-- Its sources and its documentation are those of the client. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>attach-artifact</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <artifacts>
+                <artifact>
+                  <file>../client/target/palisade-client-${project.version}-sources.jar</file>
+                  <classifier>sources</classifier>
+                </artifact>
+                <artifact>
+                  <file>../client/target/palisade-client-${project.version}-javadoc.jar</file>
+                  <classifier>javadoc</classifier>
+                </artifact>
+              </artifacts>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
