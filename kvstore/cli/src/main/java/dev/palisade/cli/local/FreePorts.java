@@ -47,6 +47,15 @@ public final class FreePorts {
     }
   }
 
+  /** Whether another process listens on this port. */
+  public static boolean isTaken(int port) {
+    try (ServerSocket socket = bindOrNull(port)) {
+      return socket == null;
+    } catch (IOException closing) {
+      return false;
+    }
+  }
+
   private static @Nullable ServerSocket bindOrNull(int port) {
     try {
       return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());

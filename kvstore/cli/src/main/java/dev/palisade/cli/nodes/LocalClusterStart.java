@@ -5,6 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.local.ClusterFile;
+import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.processes.ProcessIdentity.Life;
@@ -97,6 +98,16 @@ public final class LocalClusterStart {
   private static void failIfGone(LocalCluster cluster, int node) {
     if (cluster.life(node) != Life.GONE) {
       return;
+    }
+    // The node's own advice is to choose another port, but a local cluster keeps its ports.
+    ClusterFile.Node gone = cluster.file().node(node);
+    for (int port : List.of(gone.clientPort(), gone.peerPort(), gone.etcdPort())) {
+      if (port > 0 && FreePorts.isTaken(port)) {
+        throw new CommandFailed(
+            ExitCode.ERROR,
+            "node %d stopped: its port %d is in use by another process; stop that process, or give up the data with 'palisade cluster down --wipe', after which a new cluster gets free ports"
+                .formatted(node, port));
+      }
     }
     throw new CommandFailed(
         ExitCode.ERROR,

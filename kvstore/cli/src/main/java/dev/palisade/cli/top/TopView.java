@@ -77,6 +77,9 @@ abstract class TopView implements Callable<Integer> {
         }
         Screen screen = look(client);
         options.show(screen::json, () -> clear + screen.text());
+        if (options.environment().out().checkError()) {
+          break; // The reader has gone, as head does.
+        }
       }
     }
     return ExitCode.OK;

@@ -95,7 +95,8 @@ final class Judge {
       add(
           Kind.NETWORK,
           self,
-          "it hears only %d of %d nodes".formatted(heard, others),
+          "it hears only %d of %d nodes, unless the silent ones are down and still members"
+              .formatted(heard, others),
           List.of(self));
     }
   }
