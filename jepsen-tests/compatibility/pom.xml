@@ -140,7 +140,20 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two contain copies of the client or the server, so they stay off the class path. -->
+    <!-- These contain copies of the client or the server, so they stay off the class path. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-client-standalone</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-client-shaded</artifactId>

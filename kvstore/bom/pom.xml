@@ -43,6 +43,11 @@
       </dependency>
       <dependency>
         <groupId>dev.palisade</groupId>
+        <artifactId>palisade-client-standalone</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
         <artifactId>palisade-client-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

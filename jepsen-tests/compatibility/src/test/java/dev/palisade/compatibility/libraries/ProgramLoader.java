@@ -61,7 +61,8 @@ final class ProgramLoader {
   private static List<String> apiOf(Path release, Path folder) throws IOException {
     List<String> classPath = withoutOurLibraries();
     for (Path packed :
-        list(release.resolve("programs/java"), "(?!.*-shaded|palisade-test).*\\.gz")) {
+        list(
+            release.resolve("programs/java"), "(?!.*-shaded|.*-standalone|palisade-test).*\\.gz")) {
       Path jar = folder.resolve(packed.getFileName().toString().replace(".gz", ""));
       RecordedApi.unpack(packed, jar);
       classPath.add(jar.toString());
@@ -89,7 +90,8 @@ final class ProgramLoader {
     try (Stream<Path> files = Files.walk(Path.of(checkout), 5)) {
       files
           .map(Path::toString)
-          .filter(file -> file.matches(".*/target/(?!.*-shaded|palisade-test)" + OUR_JAR))
+          .filter(
+              file -> file.matches(".*/target/(?!.*-shaded|.*-standalone|palisade-test)" + OUR_JAR))
           .forEach(classPath::add);
     }
     return loaderOf(classPath, ClassLoader.getPlatformClassLoader());

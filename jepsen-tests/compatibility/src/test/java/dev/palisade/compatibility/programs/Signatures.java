@@ -162,7 +162,9 @@ final class Signatures {
   }
 
   private static boolean isInternal(String packageName) {
-    return INTERNAL_PACKAGES.contains(packageName) || packageName.endsWith(".internal");
+    return INTERNAL_PACKAGES.contains(packageName)
+        || packageName.endsWith(".internal")
+        || packageName.startsWith("dev.palisade.shaded.");
   }
 
   /** Public types inherit members from supertypes that are not public, so these stay too. */

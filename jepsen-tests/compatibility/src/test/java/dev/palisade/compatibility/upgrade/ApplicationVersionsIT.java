@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 @Tag("long")
 class ApplicationVersionsIT {
-  private static final String WITHOUT_NETTY = "palisade-(proto.*|processes|checker)";
+  private static final String WITHOUT_NETTY =
+      "palisade-(proto.*|processes|checker|client-standalone)";
 
   private static final String POM =
       """

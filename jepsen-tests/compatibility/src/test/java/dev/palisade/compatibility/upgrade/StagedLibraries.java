@@ -28,6 +28,7 @@ final class StagedLibraries {
           "raft/tls",
           "kvstore/client",
           "kvstore/client-micrometer",
+          "kvstore/client-standalone",
           "kvstore/processes",
           "kvstore/guards/boot",
           "kvstore/guards/jdbc",

@@ -27,7 +27,8 @@ public record SourceTree(
       Pattern.compile("\\b(?:class|record|interface|enum|message) ([A-Z]\\w*)");
   private static final Pattern ARTIFACT =
       Pattern.compile("<artifactId>(palisade-[a-z-]+)</artifactId>");
-  private static final List<String> ROOMS = List.of("raft", "kvstore", "jepsen-tests", "proto");
+  private static final List<String> ROOMS =
+      List.of("raft", "kvstore", "jepsen-tests", "proto", "docs/examples/java");
 
   private static @Nullable SourceTree known;
 
