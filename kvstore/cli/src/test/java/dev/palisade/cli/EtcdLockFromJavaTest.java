@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +156,31 @@ class EtcdLockFromJavaTest {
       for (ThrowingCallable call : onlyNative) {
         assertThatIllegalArgumentException().isThrownBy(call).withMessageContaining("etcd lock");
       }
+    }
+  }
+
+  @Test
+  void aWaitEndsAlthoughTheCallbackOfAnotherBlocks() {
+    AcquireOptions briefly = ETCD.wait(Duration.ofMillis(200));
+    CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+    CompletableFuture<Boolean> blocks = new CompletableFuture<>();
+    Thread caller = Thread.currentThread();
+    try (LockHandle held = client.locks().acquire("busy", ETCD)) {
+      var unused =
+          client
+              .locks()
+              .acquireAsync(held.name(), briefly)
+              .handle(
+                  (_, _) ->
+                      blocks.complete(true)
+                          && !Thread.currentThread().equals(caller)
+                          && mayReturn.join());
+      blocks.join();
+
+      assertThat(client.locks().acquireAsync(held.name(), briefly))
+          .failsWithin(PATIENCE)
+          .withThrowableOfType(ExecutionException.class);
+      mayReturn.complete(true);
     }
   }
 

@@ -157,8 +157,16 @@ final class Acquisition {
       }
       platform.after(pauseMillis, request);
     } else {
-      result.completeExceptionally(failure);
+      fail(waiting.get(), failure);
     }
+  }
+
+  /** Keeps A2 first, because a callback of the caller may block. */
+  private void fail(@Nullable KeptLease lease, Throwable failure) {
+    if (lease != null) {
+      lease.release();
+    }
+    result.completeExceptionally(failure);
   }
 
   /** If the outcome of this request is unknown, another one could queue twice. */
@@ -192,7 +200,7 @@ final class Acquisition {
       noteOutage(failure);
       platform.after(PAUSE_MILLIS, this::askForLease);
     } else {
-      result.completeExceptionally(failure);
+      fail(lease, failure);
     }
   }
 
@@ -244,7 +252,7 @@ final class Acquisition {
     }
     Duration left = remainingWait();
     if (left.isNegative() || left.isZero()) {
-      result.completeExceptionally(Refusals.held("lock '" + lock + "'", place.holder()));
+      fail(lease, Refusals.held("lock '" + lock + "'", place.holder()));
       return;
     }
     Duration atMost = left.compareTo(LONGEST_WAIT) < 0 ? left : LONGEST_WAIT;

@@ -27,8 +27,9 @@ public final class Ownership {
         () -> renewals,
         platform,
         OutagePolicy.waitSilently(),
-        // Without watches, the waiter of an etcd lock asks again after its longest pause.
-        (key, revision, cluster, atMost, then) -> platform.after(atMost.toMillis(), then));
+        // Without watches, the waiter of an etcd lock asks again after a pause.
+        (key, revision, cluster, atMost, then) ->
+            platform.after(Math.min(atMost.toMillis(), WatchedDeletions.POLL_MILLIS), then));
   }
 
   Ownership(

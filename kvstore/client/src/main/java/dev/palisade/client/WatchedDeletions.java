@@ -11,7 +11,7 @@ import java.util.concurrent.Flow;
 record WatchedDeletions(WatchDispatcher watches, WireOrigins origins, Platform platform)
     implements LockOfKeys.Deletions {
   /** A waiter whose watch fails, for example for lack of the right, asks this often instead. */
-  private static final long POLL_MILLIS = 250;
+  static final long POLL_MILLIS = 250;
 
   @Override
   public void await(ByteString key, long revision, long cluster, Duration atMost, Runnable then) {

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +25,20 @@ public final class JvmPlatform implements Platform {
 
   private final Executor callbacks = threads(CALLBACK_THREADS);
 
-  /** Neither listeners nor the common pool, which the application may block, delay a retry. */
-  private final Executor retries = threads(1);
+  /**
+   * Neither listeners nor the common pool, which the application may block, delay a retry. A timer
+   * that ends a wait runs the callbacks of its future, so if one of those blocks, the next timer
+   * gets another thread.
+   */
+  private final Executor retries =
+      new ThreadPoolExecutor(
+          0,
+          CALLBACK_THREADS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          JvmPlatform::daemon,
+          (task, full) -> callbacks.execute(task));
 
   /** These threads end when they are idle, and do not keep the process alive. */
   private static Executor threads(int most) {
@@ -36,13 +49,15 @@ public final class JvmPlatform implements Platform {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "palisade-leases");
-              thread.setDaemon(true);
-              return thread;
-            });
+            JvmPlatform::daemon);
     threads.allowCoreThreadTimeOut(true);
     return threads;
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "palisade-leases");
+    thread.setDaemon(true);
+    return thread;
   }
 
   @Override

@@ -61,6 +61,20 @@ class ShedLockTimesIT {
     }
   }
 
+  @Test
+  void aJobThatIsInterruptedFreesItsLockBeforeItsClientCloses() {
+    try (PalisadeClient own = cluster.newClient(settings -> settings)) {
+      // So short a time makes the provider renew the lease, and the client no longer releases it.
+      SimpleLock lock =
+          new PalisadeLockProvider(own).lock(job("stopped", ofSeconds(10), ZERO)).orElseThrow();
+      Thread.currentThread().interrupt();
+      lock.unlock();
+    }
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(kept("stopped")).isZero();
+  }
+
   /** How long the store keeps the lock if nobody renews anything. */
   private Duration kept(String job) {
     PalisadeClient client = cluster.client();
