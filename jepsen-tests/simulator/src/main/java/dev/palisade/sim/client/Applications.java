@@ -16,6 +16,9 @@ public final class Applications {
   private static final int PROCESSES = 3;
   private static final int WORKERS_EACH = 2;
 
+  /** Under one seed in so many, each process also competes for an etcd lock. */
+  private static final int ETCD_LOCK_EVERY = 4;
+
   /** Lets simulated time pass. */
   public interface Waiter {
     /** Returns once the condition holds; reports a violation of the oracle if it does not soon. */
@@ -35,7 +38,10 @@ public final class Applications {
       candidates.add(new SimCandidate(process));
       observers.add(new SimObserver(process));
       for (int i = 0; i < WORKERS_EACH; i++) {
-        workers.add(new SimWorker(process));
+        workers.add(new SimWorker(process, false));
+      }
+      if (world.seed() % ETCD_LOCK_EVERY == 0) {
+        workers.add(new SimWorker(process, true));
       }
     }
   }

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A part of an application that takes one lock after the other: as a writer, as a reader, or for
- * permits of a semaphore. It waits for a limited time, and sometimes cancels. Not thread-safe.
+ * permits of a semaphore; or else always an etcd lock. It waits for a limited time, and sometimes
+ * cancels. Not thread-safe.
  */
 final class SimWorker {
   private static final int PERMITS = 3;
@@ -26,9 +27,11 @@ final class SimWorker {
 
   private final SimApplication application;
   private final Rng rng;
+  private final boolean takesEtcdLock;
   private boolean isIdle;
 
-  SimWorker(SimApplication application) {
+  SimWorker(SimApplication application, boolean takesEtcdLock) {
+    this.takesEtcdLock = takesEtcdLock;
     this.application = application;
     rng = application.rng();
     nextAttempt();
@@ -53,6 +56,10 @@ final class SimWorker {
     void begin() {
       AcquireOptions options =
           AcquireOptions.ttl(ttl).wait(Duration.ofMillis(waitMillis)).holder(application.name());
+      if (takesEtcdLock) {
+        acquire(Claims.ETCD_LOCK, options.etcd(), Claims.WHOLE);
+        return;
+      }
       int permits = 1 + rng.below(2);
       switch (rng.below(3)) {
         case 0 -> acquire("report", options, Claims.WHOLE);

@@ -13,6 +13,9 @@ public final class Claims {
   /** The shares of all holders of one lock add up to at most this. */
   public static final int WHOLE = 60;
 
+  /** No fence has its tokens, so its holders are compared only with each other. */
+  public static final String ETCD_LOCK = "locks/of-java";
+
   /** What an application believes about a lock that it got. */
   public enum Belief {
     /** The client says that the lock is certainly held. */
@@ -62,7 +65,9 @@ public final class Claims {
             "%s holds lock %s with token %d, although its other holders leave no room for it"
                 .formatted(claim.who, claim.lock, claim.token));
       }
-      if (belief != Belief.NOT_RUNNING && !liveTokens.apply(claim.lock).contains(claim.token)) {
+      if (belief != Belief.NOT_RUNNING
+          && !claim.lock.equals(ETCD_LOCK)
+          && !liveTokens.apply(claim.lock).contains(claim.token)) {
         throw new Violation(
             Oracle.HOLDERS_KNOW,
             "token %d of lock %s has ended, but %s %s"
