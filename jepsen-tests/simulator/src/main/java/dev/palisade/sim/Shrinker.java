@@ -11,6 +11,9 @@ import java.util.function.Consumer;
 /**
  * Looks for the smallest set of faults with which a seed still fails in the same way, by delta
  * debugging (Zeller and Hildebrandt 2002) of the plan.
+ *
+ * <p>It cannot reduce a run of the profile {@code founding}, which has no plan. In the profile
+ * {@code lasting} it reduces the faults but not the conditions, because the seed draws those.
  */
 public final class Shrinker {
   /**

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * kept exactly ({@link dev.palisade.checker.value.Exact}). Metadata and discarded forms are
  * skipped. A complete form that is not understood, such as {@code \nosuchcharacter}, becomes {@link
  * Unread}. Not thread-safe.
+ *
+ * <p>Values compare as by Clojure's {@code =}, except that {@code ##NaN} equals itself. {@code
+ * #inst} and {@code #uuid} compare by their meaning, not by their text.
  */
 final class EdnReader {
   private static final String ENDS = "()[]{}\";,^@`~\\";

@@ -70,6 +70,7 @@ record StormResult(
   /** Of its capacity, what a cluster answers while the Java client overloads it. */
   private static final double DURING_OVERLOAD = 0.8;
 
+  /** The share of the renewals that the cluster must answer in time during the trigger load. */
   private static final double RENEWED = 0.999;
 
   /** Memory is flat if it grows by at most this factor in the second half of a flood. */

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures every {@link Resource} of the nodes that answer, about every 20 seconds, and writes
  * {@code usage.jsonl}. It takes one node at a time, so that no two stop for a collection at once.
+ *
+ * <p>On a busy machine a full collection takes seconds, and the other nodes replace a leader that
+ * stops for so long. So a measured run can change its leader without any fault.
  */
 public final class UsageWatch implements AutoCloseable {
   private static final long PAUSE_SECONDS = 20;

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * revision that a client has seen, or 0 for the newest. Its answer has {@code pairs}, their {@code
  * count} and perhaps {@code more}; or it says that the revision is {@code compacted} or in the
  * {@code future}.
+ *
+ * <p>A node must refuse a page as compacted exactly if a client has compacted its revision.
  */
 record ReadCheck(Timeline timeline, RevisionHistory history, Compactions compactions) {
 

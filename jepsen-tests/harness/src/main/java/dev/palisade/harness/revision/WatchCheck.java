@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A call returns the responses that a watch of a {@code prefix} got {@code after} a revision. A
  * response has events as {@code pairs}, with their {@code previous} versions if the watch asked for
  * them. Or it reports progress up to a {@code revision}, or that the history is {@code compacted}.
+ *
+ * <p>A report of progress must overtake no event, and only a compaction may end a watch as
+ * compacted.
  */
 record WatchCheck(Timeline timeline, RevisionHistory history, Compactions compactions) {
 

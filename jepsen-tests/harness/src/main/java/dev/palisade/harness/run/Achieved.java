@@ -11,6 +11,9 @@ import java.util.StringJoiner;
 /**
  * What the faults of a part of a run did to the cluster. The parts add up to the totals of the run.
  *
+ * <p>The nodes report their overwritten entries when the run polls them. So the run misses those
+ * that a killed node has replaced since its last poll.
+ *
  * @param elections terms that got a leader
  * @param overwritten entries that nodes replaced by those of a later leader; empty if the system
  *     does not report them

@@ -24,6 +24,10 @@ import java.util.stream.Collectors;
  * <p>The first quarter of such a span is warm-up. The baseline is the median of the second quarter,
  * on the node that held most: a follower may become the leader. The lowest value of the last
  * quarter is compared with it, so a peak that passes is no growth.
+ *
+ * <p>A healthy node still grows a little in its first hour. The log's index grows until a snapshot,
+ * the cache of versions fills, and the database keeps its new files open. Sessions of dead clients
+ * stay while leaders keep changing.
  */
 final class GrowthCheck {
   private static final Duration SHORTEST_SPAN = Duration.ofMinutes(10);

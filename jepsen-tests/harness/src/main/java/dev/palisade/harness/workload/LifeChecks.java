@@ -77,6 +77,10 @@ final class LifeChecks {
         : String.valueOf(history.op(call.completedAt()).extra().get("error"));
   }
 
+  /**
+   * After the clients have left, no node may have more sessions, leases, locks or waiters than at
+   * the start.
+   */
   CheckResult countsReturn() {
     if (done("census").isEmpty() || done("leave").isEmpty()) {
       return CheckResult.nothingToJudge(COUNTS, "the clients did not leave", Map.of());

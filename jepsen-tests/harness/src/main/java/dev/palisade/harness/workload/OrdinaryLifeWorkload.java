@@ -28,6 +28,10 @@ import java.util.Set;
  *   <li>{@code leave} closes all clients, waits until the counts are back, and takes a census
  * </ul>
  *
+ * <p>It tests that the store cleans up after its clients. By default it creates more fences, and
+ * leaves more answers in sessions, than the real limits allow at once. It lasts until its work is
+ * done; the time of the run limits only the faults.
+ *
  * @param names how many distinct locks are taken
  * @param visitors how many short-lived clients come
  * @param idlers how many clients stay

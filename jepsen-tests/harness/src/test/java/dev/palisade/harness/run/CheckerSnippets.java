@@ -33,8 +33,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The examples of docs/internals/checker.md, and one of docs/build/testing-another-system.md, so
- * that they are compiled.
+ * Compiles the Java example of docs/internals/checker.md ({@link #smallHistory}) and one of
+ * docs/build/testing-another-system.md ({@link #phases}). The other examples are on no page.
  */
 final class CheckerSnippets {
   private CheckerSnippets() {}

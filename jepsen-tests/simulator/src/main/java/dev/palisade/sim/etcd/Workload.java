@@ -145,7 +145,10 @@ public final class Workload {
     return Rng.of(world.seed(), "work " + work).chance(share);
   }
 
-  /** Whether clients put the same value into {@link #KEY_LOCK} in each of their turns. */
+  /**
+   * Whether clients put the same value into {@link #KEY_LOCK} in each of their turns. The value
+   * then does not tell a late write of an earlier turn from one of the present holder.
+   */
   boolean reusesValues() {
     return Rng.of(world.seed(), "reused values").chance(0.25);
   }

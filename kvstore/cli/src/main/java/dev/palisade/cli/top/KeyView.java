@@ -141,6 +141,10 @@ final class KeyView extends TopView {
             : ", lease %d (%s)".formatted(change.lease(), LeaseId.hexadecimal(change.lease())));
   }
 
+  /**
+   * One element of {@code changes} in the JSON output. {@link KeyChanges} explains the fields;
+   * {@code diff_cut} says that {@code diff} shows only a part of the difference.
+   */
   private static Json json(Change change) {
     return Json.object()
         .put("action", change.action())

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class EtcdDump {
+  /** An import looks this far ahead for a value, which is about 15,000 short keys. */
   private static final int MOST_WAITING_BYTES = 8 << 20;
+
   private static final int OVERHEAD_BYTES = 512;
   private static final String TAKEN_AS_TEXT =
       "some pairs could be base64, but are taken as text; --encoding base64 decodes them";

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * operations are unanswered or stand in a queue, or too many bytes of results wait for a client
  * that does not read, the stream stops requesting operations. Thread-safe.
  *
+ * <p>The timeout of an operation counts from the moment when the node reads it. After such a pause,
+ * the node may therefore work on operations whose callers have given up.
+ *
  * <p>T1: results are sent only in turns that serve clients, and never after the end of the stream.
  * T2: {@code unanswered} counts accepted operations whose results were not sent. T3: the answer
  * memory counts the waiting results and those that the transport has not sent.

@@ -11,6 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A large batch whose files another thread writes, because each of their syncs may take seconds.
  * The caller waits for that thread, and answers renewals meanwhile.
+ *
+ * <p>It reports progress only when that thread has made some, so the failure detectors still notice
+ * a disk that hangs.
  */
 record AwaitedBatch(LargeBatch batch, Runnable whileWaiting) implements LargeBatch {
   @Override

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A thread that makes spans and sends them to a collector in batches, so that no call waits for its
  * trace. It drops traces beyond a limit, and those that the collector does not take, and reports
- * both. Thread-safe.
+ * both. It does not count spans that a collector rejects within an accepted request. Thread-safe.
  */
 final class Spans {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");

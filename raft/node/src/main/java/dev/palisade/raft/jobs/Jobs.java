@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>What started last stops first. Jobs that must stop at another moment form a {@link #group}.
+ *
+ * <p>A node starts a thread of its own elsewhere only if a caller waits for its result, and so gets
+ * its failure. {@code ArchitectureTest} lists those places. Libraries have their own threads too.
  */
 public final class Jobs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");

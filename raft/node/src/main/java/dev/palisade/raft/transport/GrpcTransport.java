@@ -55,7 +55,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** The largest frame: one entry of the largest size, with some room. */
   public static final int MAX_FRAME_BYTES = 16 << 20;
 
-  /** If a peer does not answer for this long, it gets a new connection. */
+  /**
+   * If a peer does not answer for this long, it gets a new connection, because TCP may wait for
+   * minutes after lost packets.
+   */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** An address gets this long before another is tried; a busy machine shakes hands slowly. */

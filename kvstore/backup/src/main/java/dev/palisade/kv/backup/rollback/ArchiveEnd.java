@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last entry of an archive, as the name of an object gives it.
  *
+ * <p>Index and term do not identify it, because a cluster that has gone back in time reuses them.
+ * So a node compares the chain value too.
+ *
  * @param chain 0 if only a base has the entry
  */
 public record ArchiveEnd(long index, long hlc, long chain) {

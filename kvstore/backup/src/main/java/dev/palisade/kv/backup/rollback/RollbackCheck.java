@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two passive actors: {@link #look} waits for the target, and {@link #tick} never does. Call
  * each several times a second. Thread-safe.
+ *
+ * <p>A copy is evident if the archive has another entry where the node's state ended at its start,
+ * or if the node follows a leader for three seconds although the target answered in time. The node
+ * also disregards the archive if a restore that keeps the revisions has just made its folder. In
+ * each case it does so until the archive ends in its own log again. A finished check leaves no
+ * note, because a copy of the folder would contain it.
  */
 public final class RollbackCheck {
   /** The replica must start with it. */

@@ -8,6 +8,9 @@ import dev.palisade.raft.DurationCounts;
  * <p>If the followers are the bottleneck, the time to a commit grows with the admitted load. So a
  * longer time counts only while the pipeline is short, as BBR measures the round-trip time with an
  * empty queue (Cardwell et al., 2016).
+ *
+ * <p>A new leader does not know how far away its followers are. Until its first commit, it assumes
+ * that they are close.
  */
 final class BaseTimes {
   private final Mean toDurable = new Mean();

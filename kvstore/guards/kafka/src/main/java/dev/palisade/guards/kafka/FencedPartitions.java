@@ -87,7 +87,9 @@ public final class FencedPartitions implements ConsumerRebalanceListener {
    *
    * <p>If the record does not follow the last one, this polls the consumer for the records before
    * it, and restores the consumer's position. If a rebalance takes a partition meanwhile, the
-   * remaining records of that partition are left to its next consumer and not admitted.
+   * remaining records of that partition are left to its next consumer and not admitted. The group
+   * may then deliver the records since the last commit again. The consumer's deserializers and
+   * interceptors also see the records that this method polls.
    *
    * @throws IllegalStateException if the topic is found to be compacted, or if records that may
    *     have had a higher token are gone; the message says how to continue

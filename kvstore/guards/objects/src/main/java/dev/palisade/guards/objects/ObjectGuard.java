@@ -28,6 +28,10 @@ import java.util.function.Function;
  * Only a store that gives each write a new ETag can take {@linkplain #put(String, byte[],
  * FenceToken) any bytes}.
  *
+ * <p>An object without a token may mean that the store loses tokens, so the guard tests the store
+ * with {@code .palisade-probe} before it replaces one. If {@link HttpObjectStore} gets status 403
+ * for that probe, the guard warns, writes the object, and reads its token back.
+ *
  * <p>The guard protects each object separately: until the new holder has written to an object, the
  * old one still can. Never delete a guarded object, since its token would go with it; replace it
  * with a placeholder. Safe for many threads.

@@ -32,7 +32,10 @@ final class HeldJob implements SimpleLock {
     lock.release();
   }
 
-  /** Both times count from now, and the token stays. If it fails, this can still be unlocked. */
+  /**
+   * Both times count from now, and the token stays. If it fails, this can still be unlocked. If the
+   * store does not answer, the lock ends at its last {@code lockAtMostFor}.
+   */
   @Override
   public Optional<SimpleLock> extend(Duration lockAtMostFor, Duration lockAtLeastFor) {
     LockConfiguration times =

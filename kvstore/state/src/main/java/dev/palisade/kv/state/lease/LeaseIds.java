@@ -17,6 +17,9 @@ import java.util.function.LongPredicate;
  * microseconds since 1970, or the next number if that was used. Not thread-safe.
  *
  * <p>Example: two grants at 2026-02-03T04:05:06Z get 1,770,091,506,000,000 and the number after it.
+ *
+ * <p>Ids keep their 16 digits after a small jump of the revisions. That does no harm: etcd's ids
+ * have up to 19 digits, so its clients hold them as text.
  */
 public final class LeaseIds {
   /** In the year 2112. A later time is ignored, so ids stay below 2<sup>53</sup> with any clock. */

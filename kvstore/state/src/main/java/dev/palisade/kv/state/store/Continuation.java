@@ -8,6 +8,9 @@ public enum Continuation {
   /**
    * Above everything that the old cluster can have issued, which becomes invalid. The jump is large
    * if an older version can have restored the same state, and otherwise small.
+   *
+   * <p>That version knows only the large jump, so a small one from the same backup could give lower
+   * tokens.
    */
   NEW_EPOCH,
   /** A new epoch with a {@link RevisionJump#SMALL} jump, also for a state below feature level 6. */
