@@ -5,6 +5,7 @@ import dev.palisade.client.engine.ClientEngine;
 import dev.palisade.client.engine.ClockReading;
 import dev.palisade.client.engine.EngineSettings;
 import dev.palisade.client.engine.Platform;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.oracle.Claims;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -78,6 +79,11 @@ final class SimApplication implements Platform {
 
   Claims claims() {
     return world.oracles().applied().claims();
+  }
+
+  /** Under some seeds, the nodes run an old program to the end. */
+  boolean hasWholeTransactions() {
+    return world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE;
   }
 
   void note(String what) {

@@ -56,6 +56,10 @@ final class SimWorker {
     void begin() {
       AcquireOptions options =
           AcquireOptions.ttl(ttl).wait(Duration.ofMillis(waitMillis)).holder(application.name());
+      if (takesEtcdLock && !application.hasWholeTransactions()) {
+        finishOrGoOn();
+        return;
+      }
       if (takesEtcdLock) {
         acquire(Claims.ETCD_LOCK, options.etcd(), Claims.WHOLE);
         return;
@@ -127,6 +131,10 @@ final class SimWorker {
                     application.callBack(() -> requireLongEffort(handle, startNanos));
                     return null;
                   });
+      finishOrGoOn();
+    }
+
+    private void finishOrGoOn() {
       isIdle = mayBeLast;
       if (!isIdle) {
         nextAttempt();

@@ -284,8 +284,9 @@ public final class AppliedLog {
       case Command.Put put -> wrote(index, nameOf(put.value()));
       case Command.Txn txn when outcome instanceof Outcome.TxnDone done -> {
         for (Step step : StepsThatRan.of(txn, done).steps()) {
-          if (step instanceof Step.Put(_, var value, _, _) && value != null) {
-            wrote(index, nameOf(value));
+          if (step instanceof Step.Put(var key, var value, _, _) && value != null) {
+            // The value of a lock's key is its holder's name. There, the key is what is unique.
+            wrote(index, nameOf(nameOf(key).startsWith(Claims.ETCD_LOCK) ? key : value));
           }
         }
       }

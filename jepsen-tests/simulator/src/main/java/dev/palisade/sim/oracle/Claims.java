@@ -13,8 +13,11 @@ public final class Claims {
   /** The shares of all holders of one lock add up to at most this. */
   public static final int WHOLE = 60;
 
-  /** No fence has its tokens, so its holders are compared only with each other. */
-  public static final String ETCD_LOCK = "locks/of-java";
+  /**
+   * No fence has its tokens, so its holders are compared only with each other. Its keys lie behind
+   * every range that other clients delete, because such a deletion takes the lock away.
+   */
+  public static final String ETCD_LOCK = "z-lock";
 
   /** What an application believes about a lock that it got. */
   public enum Belief {
