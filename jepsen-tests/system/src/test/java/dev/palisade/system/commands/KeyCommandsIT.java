@@ -383,7 +383,7 @@ class KeyCommandsIT {
     }
 
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FENCED);
-    assertThat(refused.err()).contains("your own lock 'mutex'");
+    assertThat(refused.err()).contains("does not prove the etcd lock 'mutex'");
     assertThat(ok("fence", "list").out()).containsPattern("held/ +\\(lock key mutex\\)");
     assertThat(ok("fence", "list", "-o", "json").out()).contains("\"lock_key\": \"mutex\"");
     ok("fence", "unprotect", "held/");

@@ -131,7 +131,7 @@ public final class EtcdErrors {
     return detail.getLockKey().isEmpty()
         ? "%s; write in a transaction that compares %s before this work began; %s"
             .formatted(what, FenceKeys.compareOf(detail.getFence()), WireErrors.OWN_PROOF)
-        : "%s, but the write does not prove the lock %s; write in a transaction that compares create(\"KEY\") with the revision that your own lock returned before this work began%s"
+        : "%s, but the write does not prove the lock %s; write in a transaction that compares create(\"KEY\") = \"REVISION\", with the revision that your own lock returned before this work began%s"
             .formatted(what, show(detail.getLockKey()), WireErrors.OR_STOP);
   }
 }

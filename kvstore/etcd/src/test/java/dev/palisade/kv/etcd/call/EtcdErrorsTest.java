@@ -39,8 +39,8 @@ class EtcdErrorsTest {
             EtcdErrors.of(
                 Error.newBuilder().setCode(ErrorCode.UNGUARDED).setUnguarded(detail).build()))
         .hasMessageStartingWith("FAILED_PRECONDITION: palisade: unguarded: key 'jobs/kkk")
-        .hasMessageContaining("your own lock 'locks/jobs'")
-        .hasMessageContainingAll("create(\"KEY\") = \"REVISION\"", "restore", "lease")
-        .hasMessageEndingWith("--lock-key NAME");
+        .hasMessageContaining("does not prove the lock 'locks/jobs'")
+        .hasMessageContainingAll("create(\"KEY\") = \"REVISION\"", "your own lock returned")
+        .hasMessageEndingWith("or stop this work");
   }
 }
