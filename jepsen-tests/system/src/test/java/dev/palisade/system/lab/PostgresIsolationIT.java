@@ -1,5 +1,6 @@
 package dev.palisade.system.lab;
 
+import org.junit.jupiter.api.io.CleanupMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.Run;
@@ -36,7 +37,10 @@ class PostgresIsolationIT {
   private static final int WORKERS = 12;
   private static final int TRANSACTIONS = 3_000;
 
-  @TempDir private Path folder = Path.of("");
+  /** PostgreSQL has had rare anomalies of its own. Only the history shows who is wrong. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder = Path.of("");
+
   @TempDir private Path database = Path.of("");
 
   @Test
@@ -65,7 +69,9 @@ class PostgresIsolationIT {
   private void assertValid(String level) {
     Run check = Run.in(folder).palisade("check", "--check", level, "history.jsonl");
 
-    assertThat(check.out()).as(check.err()).contains("\tvalid\t" + level + "\t" + TRANSACTIONS);
+    assertThat(check.out())
+        .as("%s; the history is in %s", check.err(), folder)
+        .contains("\tvalid\t" + level + "\t" + TRANSACTIONS);
   }
 
   private void assertViolation(String level, String anomaly) {
