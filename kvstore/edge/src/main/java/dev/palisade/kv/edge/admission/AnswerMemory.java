@@ -48,6 +48,14 @@ public final class AnswerMemory {
     return mostBytes / SHARES;
   }
 
+  /**
+   * How much a connection may take only to be faster: a quarter of its share, and nothing once all
+   * connections together hold one share. So this keeps no other answer out.
+   */
+  public long spareBytes() {
+    return heldBytes.get() + reservedBytes.get() < shareBytes() ? shareBytes() / SHARES : 0;
+  }
+
   long heldBytes() {
     return heldBytes.get();
   }

@@ -14,9 +14,9 @@ final class WatchReading implements StoreReads.Read {
   private final long fromRevision;
   private final ChangeReader.Wanted wanted;
   private final long enoughBytes;
+  private final long partBytes;
   private final List<Watch> checked;
   private final RefusedReads refusedReads;
-  private final WatchSizes sizes;
   private final LinkedHashMap<Watch, Error> refusals = new LinkedHashMap<>();
   private ChangeReader.@Nullable Part part;
   private long compactedRevision;
@@ -39,10 +39,13 @@ final class WatchReading implements StoreReads.Read {
     this.fromRevision = fromRevision;
     wanted = watches.wanted();
     // What a stream does not take at once would be read again.
-    enoughBytes = Math.max(1, watches.interests()) * WatchStream.MOST_WAITING_BYTES;
+    long burstBytes =
+        checked.stream().mapToLong(each -> each.stream().burstBytes()).max().orElse(0);
+    enoughBytes =
+        Math.max(burstBytes, Math.max(1, watches.interests()) * WatchStream.MOST_WAITING_BYTES);
+    partBytes = Math.max(burstBytes, sizes.readBytes());
     this.checked = checked;
     this.refusedReads = refusedReads;
-    this.sizes = sizes;
   }
 
   @Override
@@ -74,7 +77,7 @@ final class WatchReading implements StoreReads.Read {
   public boolean step(ChangeReader changes, Runnable pause) {
     lostRevision = changes.compactedRevision();
     long from = Math.max(fromRevision, lostRevision + 1);
-    part = changes.read(from, wanted, sizes.readBytes(), enoughBytes, pause);
+    part = changes.read(from, wanted, partBytes, enoughBytes, pause);
     return true;
   }
 

@@ -24,12 +24,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client's stream of watches. It accepts changes only while the transport does, so a client
  * that does not read costs at most {@link #MOST_WAITING_BYTES} and one short revision or fragment.
- * Nothing comes between the fragments of a revision: they may be one message, and etcd's Go client
- * joins whatever follows a fragment. Used in turns that serve clients only.
+ * That much for each turn is less than many writers produce, so a client that reads it quickly gets
+ * several such messages in a turn, while the node has memory to spare.
+ *
+ * <p>Nothing comes between the fragments of a revision: they may be one message, and etcd's Go
+ * client joins whatever follows a fragment. Used in turns that serve clients only.
  */
 public final class WatchStream {
-  /** After this many bytes in one turn, the watches wait until the transport has sent them. */
+  /** A message ends after this many bytes, and usually the watches then wait until it is sent. */
   static final long MOST_WAITING_BYTES = 256 << 10;
+
+  private static final long QUICK_NANOS = 1_000_000_000;
 
   private static final int MOST_STARTS = 1_024;
   private static final int MOST_OTHERS = 10_000;
@@ -67,6 +72,10 @@ public final class WatchStream {
   private int unreadNotices;
   private long waitingBytes;
   private long sentBytes;
+  private long sentNanos;
+
+  /** Whether its client has quickly read a full message, and all messages since. */
+  private boolean isQuick;
 
   /** Those of the sent bytes that count as reserved, not as unread. */
   private long reservedBytes;
@@ -283,8 +292,13 @@ public final class WatchStream {
 
   private boolean hasRoom() {
     return hasDrained()
-        && waitingBytes < MOST_WAITING_BYTES
+        && (waitingBytes < MOST_WAITING_BYTES || waitingBytes < burstBytes())
         && answering.memory().hasRoom(connection, false);
+  }
+
+  /** How much it takes in one turn because its client is quick; otherwise 0. */
+  long burstBytes() {
+    return isQuick ? watches.burstBytes() : 0;
   }
 
   private boolean hasDrained() {
@@ -293,6 +307,9 @@ public final class WatchStream {
     }
     if (sentBytes > 0) {
       // The stream is ready, so earlier messages were sent.
+      isQuick =
+          (isQuick || sentBytes >= MOST_WAITING_BYTES)
+              && watches.nowNanos() - sentNanos < QUICK_NANOS;
       releaseSent();
       unreadNotices = 0;
       hasRead = true;
@@ -427,21 +444,35 @@ public final class WatchStream {
   }
 
   private void sendItems() {
-    if (!ended && !items.isEmpty()) {
-      WatchResponse response =
-          WatchResponse.newBuilder()
-              .addAllItems(items)
-              .setCluster(answering.lineage().get().identity())
-              .build();
-      Watch first = open.get(items.getFirst().getWatch());
-      if (first != null) {
-        watches.charge(first, waitingBytes);
-      }
-      items = new ArrayList<>();
+    if (ended || items.isEmpty()) {
+      return;
+    }
+    Watch first = open.get(items.getFirst().getWatch());
+    if (first != null) {
+      watches.charge(first, waitingBytes);
+    }
+    sentNanos = sentBytes == 0 ? watches.nowNanos() : sentNanos;
+    // The rest stays among the items meanwhile, so that no mark of progress overtakes it.
+    do {
       sentBytes += waitingBytes;
       waitingBytes = 0;
+      int count = countOfMessage(items);
+      WatchResponse response =
+          WatchResponse.newBuilder()
+              .addAllItems(items.subList(0, count))
+              .setCluster(answering.lineage().get().identity())
+              .build();
+      items = new ArrayList<>(items.subList(count, items.size()));
       client.send(response);
+    } while (!ended && !items.isEmpty());
+  }
+
+  private static int countOfMessage(List<WatchItem> items) {
+    int count = 0;
+    for (long bytes = 0; count < items.size() && bytes < MOST_WAITING_BYTES; count++) {
+      bytes += items.get(count).getSerializedSize();
     }
+    return count;
   }
 
   void block(Watch watch) {

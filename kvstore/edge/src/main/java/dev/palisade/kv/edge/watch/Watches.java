@@ -183,6 +183,15 @@ public final class Watches {
     return position;
   }
 
+  long nowNanos() {
+    return time.monotonicNanos();
+  }
+
+  /** The most that a stream whose client reads quickly gets in one turn now. */
+  long burstBytes() {
+    return Math.min(sizes.stepBytes(), answering.memory().spareBytes());
+  }
+
   Policy policy() {
     return state.get().policy();
   }

@@ -25,6 +25,9 @@ public final class TestWatcher extends Connection implements WatchSink {
   /** Whether it stops reading after each fragment. */
   boolean pausesAtFragments;
 
+  /** Whether it stops reading after each message, as a transport does that has a turn's bytes. */
+  boolean pausesAtMessages;
+
   /** How often the node has asked whether it reads. */
   int polls;
 
@@ -130,6 +133,7 @@ public final class TestWatcher extends Connection implements WatchSink {
   public void send(WatchResponse response) {
     largestMessage = Math.max(largestMessage, response.getSerializedSize());
     items.addAll(response.getItemsList());
+    takes &= !pausesAtMessages;
     takes &= !(pausesAtFragments && items.getLast().getRevision().getFragment());
   }
 

@@ -215,6 +215,43 @@ class WatchesTest {
     assertThat(slow.largestMessage).isLessThan(WatchStream.MOST_WAITING_BYTES + 110_000);
   }
 
+  /** A transport takes messages once in a turn, in which the writers add more than one holds. */
+  @Test
+  void aWatcherThatReadsQuicklyKeepsUpWithManyWriters() throws Exception {
+    OneNode node = OneNode.leading();
+    TestWatcher watcher = writeWhileItReadsEvery(node, 10);
+
+    assertThat(watcher.of(1)).hasSize(1 + 10 * 8);
+    assertThat(watcher.largestMessage).isLessThan(WatchStream.MOST_WAITING_BYTES + 110_000);
+  }
+
+  @Test
+  void aWatcherThatReadsSlowlyGetsOneMessageAtATime() throws Exception {
+    OneNode node = OneNode.leading();
+    TestWatcher watcher = writeWhileItReadsEvery(node, 1_100);
+
+    assertThat(watcher.heldBytes()).isLessThan(WatchStream.MOST_WAITING_BYTES + 110_000);
+  }
+
+  private static TestWatcher writeWhileItReadsEvery(OneNode node, long millis) throws Exception {
+    TestClient client = new TestClient(node);
+    TestWatcher watcher = new TestWatcher(node);
+    watcher.start(all(1, 0));
+    node.settle();
+    watcher.pausesAtMessages = true;
+    for (int turn = 0; turn < 10; turn++) {
+      for (int i = 1; i <= 8; i++) {
+        client.send(put(8L * turn + i, "k", "x".repeat(100_000)));
+        node.settle();
+      }
+      node.pass(millis);
+      watcher.takes = true;
+      watcher.stream.ready();
+      node.settle();
+    }
+    return watcher;
+  }
+
   @Test
   void aWatchWithAWindowGetsNoMoreThanItsClientGrants() throws Exception {
     OneNode node = OneNode.leading();
