@@ -54,6 +54,23 @@ class PalisadeTest {
     assertTrue(help.out().contains("Exit codes: 0 ok"), help::out);
   }
 
+  /** With a further word, the help comes from the commands themselves. */
+  @Test
+  void theSummariesInTheHelpAreThoseOfTheCommands() {
+    assertEquals(
+        Run.in(folder).palisade("--help", "--debug").out(),
+        Run.in(folder).palisade("--help").out());
+  }
+
+  @Test
+  void optionsMayComeBeforeTheCommandAndHaveItsName() {
+    for (String options : List.of("--dir get", "--dir=get --debug", "-o json", "-ojson")) {
+      Run run = Run.in(folder).palisade((options + " put --help").split(" ", -1));
+      assertTrue(run.out().startsWith("Usage: palisade put "), run::err);
+    }
+    assertTrue(Run.in(folder).palisade("--help", "put").out().contains("Run a cluster:"));
+  }
+
   @Test
   void completionKnowsTheCommandsAndTheirOptions() {
     Run run = Run.in(folder).palisade("completion", "bash");

@@ -25,6 +25,7 @@ public final class CommandWarmUp {
         "slf4j.provider", NOP_FallbackServiceProvider.class.getName()); // As the launcher does.
     Logging.silence();
     run(CommandEnvironment.ofThisProcess());
+    Palisade.run(CommandEnvironment.ofThisProcess(), "--help");
     System.exit(ExitCode.OK);
   }
 

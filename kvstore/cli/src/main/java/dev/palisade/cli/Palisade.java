@@ -45,11 +45,13 @@ import dev.palisade.client.FenceToken;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine;
@@ -57,6 +59,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -85,6 +88,9 @@ public final class Palisade implements Runnable {
 
   /** Longer lines are hard to read, however wide the terminal is. */
   private static final int MOST_HELP_COLUMNS = 120;
+
+  /** Alone, each of these needs no subcommand. */
+  private static final Set<String> ABOUT_ITSELF = Set.of("--help", "-h", "help", "--version", "-V");
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -116,11 +122,12 @@ public final class Palisade implements Runnable {
     GlobalOptions options = new GlobalOptions(environment);
     try {
       String first = args.length == 0 ? "" : args[0];
-      int exitCode =
-          first.equals("etcd")
-              ? runAsEtcd(options, exact.apply(args))
-              : commandLine(options, first).execute(exact.apply(args));
-      return written(options, exitCode);
+      if (first.equals("etcd")) {
+        return written(options, runAsEtcd(options, exact.apply(args)));
+      }
+      boolean isAboutItself = args.length == 1 && ABOUT_ITSELF.contains(first);
+      CommandLine line = isAboutItself ? overview(options) : commandLine(options, List.of(args));
+      return written(options, line.execute(exact.apply(args)));
     } catch (CommandFailed failure) {
       return report(options, failure, JsonFlag.in(args));
     } catch (Error fatal) {
@@ -157,15 +164,16 @@ public final class Palisade implements Runnable {
 
   /** All commands, wired. */
   static CommandLine commandLine(GlobalOptions options) {
-    return commandLine(options, "");
+    return commandLine(options, List.of());
   }
 
   /**
-   * The command that these words begin with. If the first is the name of a subcommand, the others
-   * are left out: to describe them all to the parser takes longer than most commands.
+   * The command for these words. If they name a subcommand, the others are left out: to describe
+   * them all to the parser takes longer than most commands.
    */
-  private static CommandLine commandLine(GlobalOptions options, String first) {
+  private static CommandLine commandLine(GlobalOptions options, List<String> words) {
     CommandLine root = new CommandLine(new Palisade(options));
+    String first = firstAfterOptions(root.getCommandSpec(), words);
     Map<String, Function<GlobalOptions, Object>> all = subcommands();
     if (!all.containsKey(first)) {
       providers().forEach(each -> all.putAll(each.commands()));
@@ -179,6 +187,34 @@ public final class Palisade implements Runnable {
     } else {
       root.addSubcommand(first, withHelp(only.apply(options)));
     }
+    return wired(root, options);
+  }
+
+  /** The first word that is neither an option of all commands nor the value of one; or empty. */
+  private static String firstAfterOptions(CommandSpec root, List<String> words) {
+    for (int at = 0; at < words.size(); at++) {
+      String word = words.get(at);
+      OptionSpec option = root.optionsMap().get(word.split("=", 2)[0]);
+      if (option == null || option.usageHelp() || option.versionHelp()) {
+        return word;
+      }
+      at += word.contains("=") ? 0 : option.arity().min();
+    }
+    return "";
+  }
+
+  /** The command with only the summaries of its subcommands. */
+  private static CommandLine overview(GlobalOptions options) {
+    CommandLine root = new CommandLine(new Palisade(options));
+    Set<String> names = new HashSet<>(subcommands().keySet());
+    providers().forEach(each -> names.addAll(each.commands().keySet()));
+    names.add("completion");
+    CommandSummaries.addTo(root, names);
+    root.addSubcommand(new CommandLine.HelpCommand());
+    return wired(root, options);
+  }
+
+  private static CommandLine wired(CommandLine root, GlobalOptions options) {
     CommandEnvironment environment = options.environment();
     root.setOut(new PrintWriter(environment.out(), true, StandardCharsets.UTF_8));
     root.setErr(new PrintWriter(environment.err(), true, StandardCharsets.UTF_8));
