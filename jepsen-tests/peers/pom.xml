@@ -14,6 +14,7 @@
   <properties>
     <module.internal>true</module.internal>
     <zookeeper.version>3.9.5</zookeeper.version>
+    <curator.version>5.9.0</curator.version>
     <jraft.version>1.3.15</jraft.version>
     <command.sources>${project.basedir}/../../kvstore/cli/src/main/java</command.sources>
     <driver.sources>${project.basedir}/../commands/src/main/java</driver.sources>
@@ -64,6 +65,11 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>${curator.version}</version>
     </dependency>
     <!-- ZooKeeper's server needs these two and does not name them. -->
     <dependency>

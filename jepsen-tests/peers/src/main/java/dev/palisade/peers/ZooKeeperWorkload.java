@@ -36,6 +36,13 @@ final class ZooKeeperWorkload implements Workload {
 
   private ZooKeeperWorkload() {}
 
+  /** Through one session that is open. */
+  static ZooKeeperWorkload over(ZooKeeper session) {
+    ZooKeeperWorkload workload = new ZooKeeperWorkload();
+    workload.sessions.add(session);
+    return workload;
+  }
+
   /** Opens the sessions, and so waits until every server serves. */
   static ZooKeeperWorkload connect(List<String> endpoints)
       throws IOException, InterruptedException, TimeoutException {
@@ -77,7 +84,7 @@ final class ZooKeeperWorkload implements Workload {
   }
 
   /** Keys are {@code bench/00000042}; without the slash none needs a parent. */
-  private static String path(byte[] key) {
+  static String path(byte[] key) {
     return "/" + new String(key, StandardCharsets.US_ASCII).replace('/', '-');
   }
 

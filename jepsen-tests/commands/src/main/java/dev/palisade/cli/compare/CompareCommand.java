@@ -53,6 +53,14 @@ public final class CompareCommand implements Callable<Integer> {
               + " page of 500 keys, with at most 16 in flight.")
   private boolean etcdApi;
 
+  @Option(
+      names = "--locks",
+      description =
+          "Instead of --peers: measure the Java client beside Curator on ZooKeeper. In a 'job', a"
+              + " thread takes a lock of its own, writes under it, and releases it; in 'queue', all"
+              + " threads want one lock.")
+  private boolean locks;
+
   @Mixin private RoundOptions run = new RoundOptions();
 
   @Option(
@@ -119,10 +127,13 @@ public final class CompareCommand implements Callable<Integer> {
     OptionRange.check("--put-warm-up", putWarmUp, 0, 3_600);
     OptionRange.check("--value-bytes", valueBytes, 1, 64 << 10);
     OptionRange.check("--keys", keys, etcdApi ? fewestWatchedKeys() : 1, 10_000_000);
+    if (locks && etcdApi) {
+      throw new IllegalArgumentException("--locks and --etcd-api are two comparisons; give one");
+    }
     run.prepare(options);
     DriverPlan plan =
         new DriverPlan(
-            etcdApi ? List.of(Operation.values()) : List.of(Operation.put, Operation.get),
+            operations(),
             inFlight.stream().distinct().sorted().toList(),
             seconds,
             warmUpSeconds,
@@ -130,7 +141,8 @@ public final class CompareCommand implements Callable<Integer> {
             valueBytes,
             keys);
     Rounds all = new Rounds(options, plan, run.rounds());
-    Comparison comparison = etcdApi ? all.runThroughEtcdApi() : all.run(chosen, !skipUnary);
+    Comparison comparison =
+        locks ? all.runLocks() : etcdApi ? all.runThroughEtcdApi() : all.run(chosen, !skipUnary);
     show(comparison);
     run.write(
         options,
@@ -140,6 +152,13 @@ public final class CompareCommand implements Callable<Integer> {
         ThroughputPicture.of(comparison));
     comparison.participants().forEach(Participant::failIfPalisadeDid);
     return ExitCode.OK;
+  }
+
+  private List<Operation> operations() {
+    if (locks) {
+      return Operation.OF_LOCKS;
+    }
+    return etcdApi ? Operation.OF_ETCD_API : List.of(Operation.put, Operation.get);
   }
 
   /** Each watch needs a key, and so does each update in flight. */

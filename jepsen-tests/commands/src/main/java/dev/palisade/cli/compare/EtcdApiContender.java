@@ -62,7 +62,7 @@ record EtcdApiContender(ComparedSystem store, Nodes nodes) implements ComparedSy
 
   @Override
   public List<Operation> operations() {
-    return List.of(Operation.values());
+    return Operation.OF_ETCD_API;
   }
 
   @Override

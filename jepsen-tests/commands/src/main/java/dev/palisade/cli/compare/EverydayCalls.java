@@ -6,12 +6,14 @@ import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.bench.OpenLoop;
 import dev.palisade.cli.rig.RigCluster;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Gets and updates of objects in turn, as Kubernetes makes them, with one watch on all. */
@@ -22,6 +24,7 @@ final class EverydayCalls implements AutoCloseable {
   private final BenchKeys content = new BenchKeys(2_048, new Random(1));
   private final AtomicInteger begun = new AtomicInteger();
   private final Recorder updateNanos = new Recorder(3);
+  private final Recorder eventNanos = new Recorder(3);
   private final Load load = new Load(_ -> next(), _ -> "failed", Load.Progress.NONE);
   private long failed;
 
@@ -30,7 +33,9 @@ final class EverydayCalls implements AutoCloseable {
     client = new SpreadEtcdClient(cluster.etcdEndpoints(), cluster.nodes().clientTls());
     try {
       client.compareAndPut(0, content.value(0)).toCompletableFuture().join();
-      client.watchAll();
+      client.watchAll(
+          value ->
+              eventNanos.recordValue(System.nanoTime() - value.asReadOnlyByteBuffer().getLong()));
     } catch (RuntimeException e) {
       client.close();
       throw e;
@@ -48,9 +53,17 @@ final class EverydayCalls implements AutoCloseable {
 
   /** Returns the calls a second of so many callers. */
   double withoutPause(int callers, Duration length) throws InterruptedException, TimeoutException {
+    eventNanos.reset();
     LoadResult all = ClosedLoop.run(callers, length.toNanos(), load);
     failed += all.failed();
     return all.operationsPerSecond();
+  }
+
+  /**
+   * The times from the start of an update to its event, since those callers began. Call it once.
+   */
+  Histogram eventNanos() {
+    return eventNanos.getIntervalHistogram();
   }
 
   long failed() {
@@ -63,8 +76,10 @@ final class EverydayCalls implements AutoCloseable {
       return client.get(BenchKeys.key(ThreadLocalRandom.current().nextInt(OBJECTS)));
     }
     long start = System.nanoTime();
+    byte[] value = content.value(number / 2).clone();
+    ByteBuffer.wrap(value).putLong(start);
     return client
-        .compareAndPut(number / 2, content.value(number / 2))
+        .compareAndPut(number / 2, value)
         .thenRun(() -> updateNanos.recordValue(System.nanoTime() - start));
   }
 

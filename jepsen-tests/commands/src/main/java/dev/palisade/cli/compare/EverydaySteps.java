@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.HdrHistogram.Histogram;
 
 /**
  * A new cluster rests, gets a light load, warms up under a full one, and gets the light one again.
@@ -98,6 +99,14 @@ final class EverydaySteps implements Scenario.Steps {
             "calls_per_second",
             "warm, 256 callers: calls a second",
             calls.withoutPause(CALLERS, phase)));
+    Histogram events = calls.eventNanos();
+    for (int percentile : new int[] {50, 99}) {
+      report.accept(
+          new Figure(
+              "event_p%d_ms".formatted(percentile),
+              "meanwhile: p%d from an update to its event, ms".formatted(percentile),
+              events.getValueAtPercentile(percentile) / 1e6));
+    }
 
     double before = cpuPercentOfPhase(cluster);
     LoadResult updates = calls.updatesAt(LIGHT_RATE, phase);

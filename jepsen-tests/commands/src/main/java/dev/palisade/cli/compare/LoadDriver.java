@@ -1,6 +1,7 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.Logging;
 import dev.palisade.cli.bench.Workload;
 import dev.palisade.cli.driver.Driver;
@@ -13,12 +14,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * Drives Palisade, etcd or the echo, in a separate process, like the drivers of other systems:
- * {@code LoadDriver client|unary|etcd|spread|echo HOST:PORT,… PLAN}.
+ * {@code LoadDriver client|jobs|unary|etcd|spread|echo HOST:PORT,… PLAN}.
  */
 final class LoadDriver {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -50,6 +52,8 @@ final class LoadDriver {
       throws InterruptedException {
     return switch (kind) {
       case "client" -> new ClientWorkload(endpoints, TIMEOUT);
+      case "jobs" ->
+          new ClientJobs(Connection.builder(endpoints, TIMEOUT, Optional.empty()).build());
       case "unary" -> atLeader(() -> new UnaryWorkload(endpoints, TIMEOUT));
       case "etcd" -> atLeader(() -> EtcdWorkload.ofLeader(endpoints, TIMEOUT));
       case "spread" -> new SpreadEtcdClient(endpoints);

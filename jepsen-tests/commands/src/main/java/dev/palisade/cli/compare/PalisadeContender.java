@@ -17,10 +17,16 @@ import java.util.Map;
  */
 record PalisadeContender(String title, String workload, boolean bundles) implements ComparedSystem {
   static final String NAME = "palisade";
+  private static final String JOBS = "jobs";
 
   /** Through the Java client. */
   static PalisadeContender bundled() {
     return new PalisadeContender(NAME, "client", true);
+  }
+
+  /** The same with locks. */
+  static PalisadeContender withLocks() {
+    return new PalisadeContender(NAME, JOBS, true);
   }
 
   /** One call for each operation. */
@@ -37,7 +43,7 @@ record PalisadeContender(String title, String workload, boolean bundles) impleme
   public String guarantee(Operation operation) {
     String promise =
         switch (operation) {
-          case put, update -> "fdatasync on a majority";
+          case put, update, job, queue -> "fdatasync on a majority";
           case get, list -> "linearizable (ReadIndex)";
         };
     return bundles ? promise + ", client batches" : promise;
@@ -49,6 +55,11 @@ record PalisadeContender(String title, String workload, boolean bundles) impleme
         + (bundles
             ? "the Java client batches concurrent operations"
             : "a unary call to the leader for each operation, over one connection");
+  }
+
+  @Override
+  public List<Operation> operations() {
+    return workload.equals(JOBS) ? Operation.OF_LOCKS : ComparedSystem.super.operations();
   }
 
   @Override

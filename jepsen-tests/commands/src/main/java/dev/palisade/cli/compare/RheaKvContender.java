@@ -39,7 +39,7 @@ record RheaKvContender(PeersModule module) implements ComparedSystem {
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put, update -> "log synced on a majority (RaftOptions.sync), client batches";
+      case put, update, job, queue -> "log synced on a majority (RaftOptions.sync), client batches";
       case get, list -> "linearizable (ReadIndex), client batches";
     };
   }

@@ -46,6 +46,17 @@ final class Rounds {
     return measure();
   }
 
+  /** Measures the locks of the Java client, and those of Curator on ZooKeeper. */
+  Comparison runLocks() throws IOException, InterruptedException {
+    turns.add(PalisadeContender.withLocks());
+    Optional<PeersModule> module = PeersModule.find();
+    whyNoDrivers(module)
+        .ifPresentOrElse(
+            why -> turns.leaveOut("curator", why),
+            () -> turns.add(new ZooKeeperContender(module.orElseThrow(), true)));
+    return measure();
+  }
+
   private Comparison measure() throws IOException, InterruptedException {
     try (TemporaryFolder folder = TemporaryFolder.create()) {
       Machine machine = Machine.here(folder.path());
@@ -75,7 +86,7 @@ final class Rounds {
         turns.add(
             switch (peer) {
               case etcd -> new EtcdContender();
-              case zookeeper -> new ZooKeeperContender(module.orElseThrow());
+              case zookeeper -> new ZooKeeperContender(module.orElseThrow(), false);
               case rheakv -> new RheaKvContender(module.orElseThrow());
             });
       }

@@ -96,14 +96,14 @@ final class SpreadEtcdClient implements KubernetesWork {
     }
   }
 
-  /** Follows all keys with one watch. */
-  void watchAll() {
+  /** Follows all keys with one watch, and passes on each new value. */
+  void watchAll(Consumer<ByteString> values) {
     open(
         WatchCreateRequest.newBuilder()
             .setKey(FIRST_PAGE.getKey())
             .setRangeEnd(FIRST_PAGE.getRangeEnd())
             .setPrevKv(true),
-        _ -> {});
+        event -> values.accept(event.getKv().getValue()));
   }
 
   /** Puts a key if it is as this client has left it, and reads it otherwise. */

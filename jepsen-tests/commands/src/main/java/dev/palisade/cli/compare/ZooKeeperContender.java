@@ -11,24 +11,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** ZooKeeper, from its jar. */
-record ZooKeeperContender(PeersModule module) implements ComparedSystem {
+/**
+ * ZooKeeper, from its jar.
+ *
+ * @param withLocks through Curator, and not through ZooKeeper's own client
+ */
+record ZooKeeperContender(PeersModule module, boolean withLocks) implements ComparedSystem {
   private static final int NODES = 3;
 
   @Override
   public String title() {
-    return "zookeeper";
+    return withLocks ? "curator" : "zookeeper";
   }
 
   @Override
   public String version() {
-    return module.version("zookeeper");
+    return (withLocks ? module.version("curator-recipes") + " on ZooKeeper " : "")
+        + module.version("zookeeper");
   }
 
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put, update -> "fsync on a majority (forceSync)";
+      case put, update, job, queue -> "fsync on a majority (forceSync)";
       case get, list -> "local to one server, may be stale";
     };
   }
@@ -36,7 +41,15 @@ record ZooKeeperContender(PeersModule module) implements ComparedSystem {
   @Override
   public String settings() {
     return "tickTime 2000, initLimit 10, syncLimit 5, forceSync yes, a heap of 1 GiB for each"
-        + " server; the asynchronous client, two sessions with each server";
+        + " server; "
+        + (withLocks
+            ? "InterProcessMutex over one session; each write checks the node of its lock"
+            : "the asynchronous client, two sessions with each server");
+  }
+
+  @Override
+  public List<Operation> operations() {
+    return withLocks ? Operation.OF_LOCKS : ComparedSystem.super.operations();
   }
 
   @Override
@@ -77,6 +90,7 @@ record ZooKeeperContender(PeersModule module) implements ComparedSystem {
               "org.apache.zookeeper.server.quorum.QuorumPeerMain",
               file.toString()));
     }
-    return module.driver("dev.palisade.peers.ZooKeeperDriver", List.of(), clients);
+    String driver = withLocks ? "CuratorDriver" : "ZooKeeperDriver";
+    return module.driver("dev.palisade.peers." + driver, List.of(), clients);
   }
 }

@@ -14,6 +14,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,6 +36,8 @@ public final class Driver {
   private final Workload workload;
   private final BenchKeys content;
   private final PrintStream out;
+  private final Executor workers =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
   private Driver(DriverPlan plan, Workload workload, PrintStream out) {
     this.plan = plan;
@@ -170,10 +174,29 @@ public final class Driver {
             case get -> workload.get(key);
             case update -> kubernetes().update(number, content.value(number));
             case list -> kubernetes().listPage(slot);
+            case job -> job("lock-" + slot, key, content.value(number));
+            case queue -> job("lock", key, content.value(number));
           };
         };
     Load load = new Load(start, Driver::reason, Load.Progress.NONE);
     return ClosedLoop.run(inFlight, TimeUnit.SECONDS.toNanos(seconds), load);
+  }
+
+  private CompletionStage<?> job(String lock, byte[] key, byte[] value) {
+    if (!(workload instanceof LockWork work)) {
+      throw new IllegalArgumentException("this driver takes no locks");
+    }
+    CompletableFuture<String> done = new CompletableFuture<>();
+    workers.execute(
+        () -> {
+          try {
+            work.job(lock, key, value);
+            done.complete(lock);
+          } catch (Exception failure) {
+            done.completeExceptionally(failure);
+          }
+        });
+    return done;
   }
 
   private KubernetesWork kubernetes() {

@@ -1,5 +1,7 @@
 package dev.palisade.cli.driver;
 
+import java.util.List;
+
 /** The operations that a driver can measure. */
 public enum Operation {
   /** Writes of existing keys. */
@@ -12,5 +14,16 @@ public enum Operation {
   update,
 
   /** Reads of the pages of a list of all keys, at one revision. */
-  list
+  list,
+
+  /** A thread takes a lock of its own, writes a key under it, and releases it. */
+  job,
+
+  /** The same, but all threads want one lock. */
+  queue;
+
+  /** What one client of etcd's API can measure. */
+  public static final List<Operation> OF_ETCD_API = List.of(put, get, update, list);
+
+  public static final List<Operation> OF_LOCKS = List.of(put, job, queue);
 }

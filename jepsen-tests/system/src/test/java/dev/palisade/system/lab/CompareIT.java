@@ -85,6 +85,7 @@ class CompareIT {
         .containsSubsequence(
             "| own memory when idle",
             "| warm, 256 callers",
+            "| meanwhile: p99 from an update to its event",
             "| idle again",
             "| calls that failed | 0 (");
   }
