@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.LocalCertificates;
+import dev.palisade.client.PalisadeClient;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -107,6 +108,13 @@ public final class WarmUp {
               "PALISADE_ENDPOINTS", String.join(",", clients), "PALISADE_TLS", identity.toString());
       CommandWarmUp.record(folder.resolveSibling("commands.aot"), variables);
       commands(folder, variables);
+      try (PalisadeClient client =
+          PalisadeClient.builder()
+              .endpoints(clients.toArray(String[]::new))
+              .tls(identity)
+              .build()) {
+        new LockWarmUp(client).run();
+      }
       new EtcdWarmUp(15_000, 96).run(plain, secure, tls);
     } finally {
       running.forEach(NodeSupervisor::stop);
