@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * the wait. A2: when the attempt ends without a handle, the lease is ended. A3: a waiter holds
  * nothing, so when it loses its lease or its place, it ends that lease and queues with a new one,
  * for as long as its caller waits and the {@link OutagePolicy} allows.
+ *
+ * <p>With one of the {@link SpareLeases}, a single request asks for the lease and the place. A2
+ * holds even if the end of the lease overtakes that request, because the store then refuses it.
  */
 final class Acquisition {
   /** The leader answers at the latest after this long, so that a dead one is noticed. */
@@ -112,39 +115,94 @@ final class Acquisition {
   }
 
   private void askForLease() {
-    if (!result.isDone()) {
-      Duration atMost = shorter(timeToAnswer(), calls.defaultTimeout());
-      leases
-          .grant(LeaseRequests.grant(platform, options.ttl(), atMost).blocking(isBlocking))
-          .whenComplete(this::onLease);
+    if (result.isDone()) {
+      return;
     }
+    Duration atMost = shorter(timeToAnswer(), calls.defaultTimeout());
+    if (kind instanceof LockOfFence ofFence) {
+      KeptLease expected = leases.expect(options.ttl());
+      if (expected != null) {
+        askForBoth(ofFence, expected, atMost);
+        return;
+      }
+    }
+    leases
+        .grant(LeaseRequests.grant(platform, options.ttl(), atMost).blocking(isBlocking))
+        .whenComplete(this::onLease);
+  }
+
+  private void askForBoth(LockOfFence ofFence, KeptLease lease, Duration atMost) {
+    releaseOnFailure(lease);
+    FirstSend sent = new FirstSend(platform);
+    calls
+        .start(ofFence.leaseAndJoin(lease, sent, atMost).blocking(isBlocking))
+        .whenComplete(
+            (place, failure) -> {
+              if (failure != null) {
+                onNeither(lease, failure);
+                return;
+              }
+              lease.begin(sent.windowOf(options.ttl().toMillis()));
+              if (beginsToWait(lease)) {
+                proceed(lease, place);
+              }
+            });
+  }
+
+  private void onNeither(KeptLease lease, Throwable failure) {
+    if (failure instanceof LeaseLostException || failure instanceof ClusterChangedException) {
+      lease.neverBegan(); // Its id is no longer usable, and the lock was not asked.
+      leases.spares().clear();
+      askForLease();
+      return;
+    }
+    if (!(failure instanceof RefusedException)) {
+      lease.release(); // Keeps A2.
+    } else if (lease.neverBegan()) {
+      leases.spares().add(lease.id(), lease.cluster());
+    }
+    onNoLease(failure);
   }
 
   private void onLease(KeptLease lease, @Nullable Throwable failure) {
     if (failure != null) {
-      // If a lease was granted after all, it ends by itself.
-      boolean mayHelp = Refusals.isTemporary(failure) || failure instanceof UnknownOutcomeException;
-      failOrRepeat(failure, mayHelp, this::askForLease);
+      onNoLease(failure); // If a lease was granted after all, it ends by itself.
       return;
     }
-    LossReason late = lease.lossNow();
-    if (late != null) {
-      lease.release();
-      failOrRepeat(lossOf(lease, late), true, this::askForLease);
-      return;
+    releaseOnFailure(lease);
+    if (beginsToWait(lease)) {
+      askForPlace(lease);
     }
-    waiting.set(lease);
-    Probes probes = options.probes();
-    lease.renewWhile(() -> result.isDone() ? probes.isHealthy() : probes.isHealthyWhileWaiting());
-    // Keeps A2, also when the caller cancels.
+  }
+
+  private void onNoLease(Throwable failure) {
+    boolean mayHelp = Refusals.isTemporary(failure) || failure instanceof UnknownOutcomeException;
+    failOrRepeat(failure, mayHelp, this::askForLease);
+  }
+
+  /** Keeps A2, also when the caller cancels. */
+  private void releaseOnFailure(KeptLease lease) {
     result.whenComplete(
         (handle, why) -> {
           if (why != null) {
             lease.release();
           }
         });
+  }
+
+  /** Returns false if this new lease has come too late. */
+  private boolean beginsToWait(KeptLease lease) {
+    LossReason late = lease.lossNow();
+    if (late != null) {
+      lease.release();
+      failOrRepeat(lossOf(lease, late), true, this::askForLease);
+      return false;
+    }
+    waiting.set(lease);
+    Probes probes = options.probes();
+    lease.renewWhile(() -> result.isDone() ? probes.isHealthy() : probes.isHealthyWhileWaiting());
     lease.onLost(reason -> lost(lease, reason));
-    askForPlace(lease);
+    return true;
   }
 
   /** Fails, or asks again after a pause if that may help and the caller waits for that long. */

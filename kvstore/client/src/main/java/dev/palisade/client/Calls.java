@@ -21,6 +21,8 @@ final class Calls {
   /** The largest request that a node with the highest settings accepts. */
   private static final int MAX_BYTES = 11 << 20;
 
+  private static final int LIGHT_BYTES = 64 << 10;
+
   private final EngineThread thread;
   private final Duration defaultTimeout;
   private final Capacity capacity;
@@ -190,6 +192,11 @@ final class Calls {
               + " would wait for itself on the client's own thread; call the Async method, or give"
               + " the builder a callbackExecutor");
     }
+  }
+
+  /** Whether so little is in flight that another call is sent at once. */
+  boolean isLightlyUsed() {
+    return capacity.usedBytes() < LIGHT_BYTES;
   }
 
   Duration timeoutOf(Request<?> request) {

@@ -70,6 +70,10 @@ final class Capacity {
     }
   }
 
+  long usedBytes() {
+    return used.get() & BYTE_MASK;
+  }
+
   void release(int bytes) {
     used.addAndGet(-ONE_OPERATION - bytes);
     if (waiters.get() > 0) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A lease that this client renews until it is released or lost. Safe for many threads. */
@@ -49,6 +50,25 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   Duration ttl() {
     return Duration.ofNanos(window.ttlNanos());
+  }
+
+  /** The store has granted this {@linkplain KeptLeases#expect expected} lease. */
+  void begin(LeaseWindow first) {
+    window = first;
+    leases.startRenewals(this);
+  }
+
+  /**
+   * The store has refused to grant this expected lease, so it needs no release. Returns false if
+   * one was sent already.
+   */
+  synchronized boolean neverBegan() {
+    if (revoked != null) {
+      return false;
+    }
+    revoked = CompletableFuture.completedFuture(false);
+    leases.forget(this);
+    return true;
   }
 
   /** Asks this probe, too, before each renewal, on the keeper's thread. */
@@ -104,12 +124,17 @@ final class KeptLease implements LeaseKeeper.Holder {
   }
 
   /** Ends renewals and the lease. The same future each time. */
-  synchronized CompletableFuture<Boolean> release() {
+  CompletableFuture<Boolean> release() {
+    return release(() -> leases.revoke(this));
+  }
+
+  private synchronized CompletableFuture<Boolean> release(
+      Supplier<CompletableFuture<Boolean>> revoke) {
     CompletableFuture<Boolean> before = revoked;
     if (before != null) {
       return before;
     }
-    CompletableFuture<Boolean> now = leases.revoke(this);
+    CompletableFuture<Boolean> now = revoke.get();
     revoked = now;
     leases.onKeepersThread(this::forget, () -> {});
     return now;
@@ -122,9 +147,13 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   /** As {@link #release}; waits for the store, but not for long, and never fails. */
   void releaseAndWait(Calls calls) {
-    CompletableFuture<Boolean> released = release();
-    if (leases.mayWait()) {
-      Waiting.quietly(released, calls.defaultTimeout());
+    CompletableFuture<Boolean> mine = new CompletableFuture<>();
+    if (!leases.mayWait()) {
+      release();
+    } else if (release(() -> mine) == mine) {
+      leases.revokeAndWait(this, mine);
+    } else {
+      Waiting.quietly(release(), calls.defaultTimeout());
     }
   }
 

@@ -3,8 +3,10 @@ package dev.palisade.client;
 import dev.palisade.client.engine.Call;
 import dev.palisade.client.engine.EngineThread;
 import dev.palisade.client.engine.LeaseKeeper;
+import dev.palisade.client.engine.LeaseWindow;
 import dev.palisade.client.engine.Platform;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -28,9 +30,17 @@ final class KeptLeases implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 100;
 
+  /** A release waits so long for the ordinary connection, and then takes that of renewals. */
+  private static final Duration ORDINARY_PATIENCE = Duration.ofMillis(100);
+
   private final Calls calls;
+
+  /** The ordinary connection, without its limits and listeners. */
+  private final Calls ordinary;
+
   private final Supplier<EngineThread> openConnection;
   private final Platform platform;
+  private final SpareLeases spares = new SpareLeases();
   private final Set<KeptLease> live =
       new ConcurrentSkipListSet<>(
           Comparator.comparingLong(KeptLease::id).thenComparingLong(KeptLease::cluster));
@@ -38,12 +48,14 @@ final class KeptLeases implements AutoCloseable {
   private @Nullable Calls renewals;
   private @Nullable LeaseKeeper keeper;
   private boolean closed;
+  private volatile boolean wasReleaseSlow;
 
   /**
    * @param openConnection opens a connection without a session
    */
   KeptLeases(Calls calls, Supplier<EngineThread> openConnection, Platform platform) {
     this.calls = calls;
+    ordinary = Calls.unlimited(calls.thread(), calls.defaultTimeout(), calls.watch());
     this.openConnection = openConnection;
     this.platform = platform;
   }
@@ -75,10 +87,34 @@ final class KeptLeases implements AutoCloseable {
   private KeptLease keep(LeaseRequests.Granted granted) {
     KeptLease lease = new KeptLease(this, granted.lease(), granted.cluster(), granted.window());
     live.add(lease);
+    startRenewals(lease);
+    return lease;
+  }
+
+  SpareLeases spares() {
+    return spares;
+  }
+
+  /**
+   * A lease with a spare id, which a request is about to begin; null if there is no such id. It can
+   * be released from now on, and closing the client does so.
+   */
+  synchronized @Nullable KeptLease expect(Duration ttl) {
+    SpareLeases.Spare spare = closed ? null : spares.take();
+    if (spare == null) {
+      return null;
+    }
+    LeaseWindow window = new LeaseWindow(platform.clocks(), ttl.toNanos());
+    KeptLease lease = new KeptLease(this, spare.lease(), spare.cluster(), window);
+    live.add(lease);
+    return lease;
+  }
+
+  /** The store has granted this lease. */
+  void startRenewals(KeptLease lease) {
     onKeepersThread(
         () -> lease.keptBy(keeper().keep(lease.id(), clusterOf(lease), lease.window(), lease)),
         () -> lease.end(LossReason.CLIENT_CLOSED));
-    return lease;
   }
 
   /** The cluster that granted a lease, even if it got its identity only afterwards. */
@@ -134,7 +170,7 @@ final class KeptLeases implements AutoCloseable {
 
   private CompletableFuture<Boolean> revoke(KeptLease lease, long untilNanos) {
     return renewals()
-        .start(LeaseRequests.revoke(lease.id(), Call.Kind.REPEATABLE).of(clusterOf(lease)))
+        .start(revokeOf(lease))
         .exceptionallyCompose(
             failure -> {
               if (!Refusals.isTemporary(failure) || untilNanos - platform.nanoTime() < 0) {
@@ -145,6 +181,38 @@ final class KeptLeases implements AutoCloseable {
                       () -> revoke(lease, untilNanos), task -> platform.after(pauseMillis, task))
                   .thenCompose(again -> again);
             });
+  }
+
+  private Request<Boolean> revokeOf(KeptLease lease) {
+    return LeaseRequests.revoke(lease.id(), Call.Kind.REPEATABLE).of(clusterOf(lease));
+  }
+
+  /**
+   * As {@link #revoke}, for a thread that waits for the result, at most for the client's timeout.
+   * While the ordinary connection is fast, it goes first: there the release shares messages and
+   * syncs with other calls, and its answer comes with the grant to the next waiter.
+   */
+  void revokeAndWait(KeptLease lease, CompletableFuture<Boolean> result) {
+    long begunNanos = platform.nanoTime();
+    result.whenComplete((existed, failure) -> forget(lease));
+    if (!wasReleaseSlow && calls.isLightlyUsed()) {
+      Waiting.quietly(
+          ordinary.start(revokeOf(lease)).thenAccept(result::complete),
+          Collections.min(List.of(ORDINARY_PATIENCE, calls.defaultTimeout())));
+    }
+    if (!result.isDone()) {
+      revoke(lease)
+          .whenComplete(
+              (existed, failure) -> {
+                if (failure == null) {
+                  result.complete(existed);
+                } else {
+                  result.completeExceptionally(failure);
+                }
+              });
+      Waiting.quietly(result, calls.defaultTimeout().minusNanos(platform.nanoTime() - begunNanos));
+    }
+    wasReleaseSlow = platform.nanoTime() - begunNanos >= ORDINARY_PATIENCE.toNanos();
   }
 
   /** Whether the caller may wait for the store: the threads that receive its answers may not. */

@@ -1,7 +1,6 @@
 package dev.palisade.client;
 
 import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClockReading;
 import dev.palisade.client.engine.LeaseWindow;
 import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.FencedRevokeRequest;
@@ -14,10 +13,7 @@ import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.RevokeLeaseRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** The requests about leases. */
 final class LeaseRequests {
@@ -61,26 +57,21 @@ final class LeaseRequests {
             .setLease(lease)
             .setTtlMillis(requireTtl(ttl).toMillis())
             .build();
-    AtomicReference<@Nullable ClockReading> firstSent = new AtomicReference<>();
+    FirstSend sent = new FirstSend(platform);
     return new Request<>(
         Result.OutcomeCase.GRANT_LEASE,
         Call.Kind.MUTATION,
         timeout,
         grant,
         operation -> {
-          if (firstSent.get() == null) {
-            // A later attempt may get the answer to the first one.
-            firstSent.set(platform.clocks());
-          }
+          sent.note();
           operation.setGrantLease(grant);
         },
-        result -> {
-          ClockReading sent = Objects.requireNonNullElseGet(firstSent.get(), platform::clocks);
-          return new Granted(
-              result.getGrantLease().getLease(),
-              result.getCluster(),
-              new LeaseWindow(sent, result.getGrantLease().getTtlMillis() * 1_000_000));
-        });
+        result ->
+            new Granted(
+                result.getGrantLease().getLease(),
+                result.getCluster(),
+                sent.windowOf(result.getGrantLease().getTtlMillis())));
   }
 
   /** Whether the lease exists and has its full time again. */

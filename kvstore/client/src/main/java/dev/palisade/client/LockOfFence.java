@@ -3,10 +3,16 @@ package dev.palisade.client;
 import java.time.Duration;
 
 /** A native lock: the store keeps its queue, and its leader answers when a wait is over. */
-record LockOfFence(String lock, AcquireOptions options) implements LockKind {
+record LockOfFence(String lock, AcquireOptions options, SpareLeases spares) implements LockKind {
   @Override
   public Request<Place> join(long lease, long cluster, Duration atMost) {
-    return LockRequests.acquire(lock, lease, options, atMost).of(cluster);
+    return LockRequests.acquire(lock, lease, options, atMost, spares, null).of(cluster);
+  }
+
+  /** The same for a lease with a spare id, which begins with this request. */
+  Request<Place> leaseAndJoin(KeptLease lease, FirstSend sent, Duration atMost) {
+    return LockRequests.acquire(lock, lease.id(), options, atMost, spares, sent)
+        .of(lease.cluster());
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.palisade.proto.kv.ProclaimRequest;
 import dev.palisade.proto.kv.Result;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The requests about locks and elections. */
 final class LockRequests {
@@ -27,9 +28,16 @@ final class LockRequests {
    * Asks for a lock, or a place in its queue.
    *
    * @param atMost the call ends after this long
+   * @param spares gets the id for a later lease
+   * @param grant not null if the lease has a spare id, and begins with this request
    */
   static Request<LockKind.Place> acquire(
-      String lock, long lease, AcquireOptions options, Duration atMost) {
+      String lock,
+      long lease,
+      AcquireOptions options,
+      Duration atMost,
+      SpareLeases spares,
+      @Nullable FirstSend grant) {
     AcquireRequest acquire =
         AcquireRequest.newBuilder()
             .setLock(Utf8.checked("lock name", lock))
@@ -39,15 +47,23 @@ final class LockRequests {
             .setPermits(options.permits())
             .setLimit(options.limit())
             .setOnlyIfFree(options.waitsNot())
+            .setWantsSpareLease(true)
+            .setGrantTtlMillis(grant == null ? 0 : options.ttl().toMillis())
             .build();
     return new Request<>(
         Result.OutcomeCase.ACQUIRE,
         Call.Kind.MUTATION,
         Optional.of(atMost),
         acquire,
-        operation -> operation.setAcquire(acquire),
+        operation -> {
+          if (grant != null) {
+            grant.note();
+          }
+          operation.setAcquire(acquire);
+        },
         result -> {
           AcquireResponse answer = result.getAcquire();
+          spares.add(answer.getSpareLease(), result.getCluster());
           return place(answer.getTicket(), answer.getToken(), true, answer.getState());
         });
   }

@@ -87,8 +87,12 @@ final class WireOrigins {
       case RANGE -> note(result.getRange().getRevision(), result.getRange().getKvsList());
       case TXN -> note(request, result.getTxn());
       case GRANT -> noteToken(request.get().getGrant().getFence(), result.getGrant().getToken());
-      case ACQUIRE ->
-          noteToken(request.get().getAcquire().getLock(), result.getAcquire().getToken());
+      case ACQUIRE -> {
+        noteToken(request.get().getAcquire().getLock(), result.getAcquire().getToken());
+        if (result.getAcquire().hasGranted()) {
+          origins.grantedLease(result.getAcquire().getGranted().getLease());
+        }
+      }
       case AWAIT -> noteToken(request.get().getAwait().getLock(), result.getAwait().getToken());
       case GRANT_LEASE -> origins.grantedLease(result.getGrantLease().getLease());
       case RELEASE -> origins.showed(result.getRelease().getRevision());

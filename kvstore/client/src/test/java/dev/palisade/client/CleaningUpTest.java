@@ -51,6 +51,36 @@ final class CleaningUpTest {
   }
 
   @Test
+  void aCallbackThatBlocksStopsNoRelease() {
+    CompletableFuture<String> entered = new CompletableFuture<>();
+    CompletableFuture<String> mayGoOn = new CompletableFuture<>();
+    CallListener blocking =
+        request ->
+            (answer, failure) -> {
+              if (request.hasPut()) {
+                entered.complete("");
+                mayGoOn.join();
+              }
+            };
+    try (PalisadeClient blocked =
+        PalisadeClient.builder()
+            .endpoints(node.endpoint())
+            .timeout(PATIENCE)
+            .onCalls(blocking)
+            .build()) {
+      LockHandle held = blocked.locks().acquire("job", FOR_LONG);
+      var unused = blocked.putAsync(Bytes.of("a"), Bytes.of("1"));
+      entered.join();
+
+      held.close();
+
+      int left = store.leases();
+      mayGoOn.complete("");
+      assertThat(left).isZero();
+    }
+  }
+
+  @Test
   void aCallbackThatClosesTheClientReleasesItsLocks() {
     CompletableFuture<PalisadeClient> own = new CompletableFuture<>();
     CallListener closing =

@@ -41,6 +41,7 @@ final class FakeLocks {
   private String lastHolder = "";
   private long token;
   private long next = 10;
+  private long barred;
 
   FakeLocks(FakeStore store) {
     this.store = store;
@@ -89,7 +90,8 @@ final class FakeLocks {
 
   private Result.Builder acquire(Operation operation) {
     long lease = operation.getAcquire().getLease();
-    if (!ttlByLease.containsKey(lease)) {
+    long ttlMillis = operation.getAcquire().getGrantTtlMillis();
+    if (ttlMillis == 0 ? !ttlByLease.containsKey(lease) : lease <= barred) {
       return Result.newBuilder()
           .setError(
               Error.newBuilder()
@@ -110,6 +112,11 @@ final class FakeLocks {
     Place place = new Place(++next, lease, operation.getAcquire().getHolder());
     places.add(place);
     AcquireResponse.Builder answer = AcquireResponse.newBuilder().setTicket(place.ticket());
+    answer.setSpareLease(++next);
+    if (ttlMillis != 0) {
+      ttlByLease.put(lease, ttlMillis);
+      answer.getGrantedBuilder().setLease(lease).setTtlMillis(ttlMillis);
+    }
     if (places.size() == 1) {
       handOver();
       answer.setToken(token);
@@ -184,7 +191,9 @@ final class FakeLocks {
     if (holder != null && holder.lease() == lease) {
       handOver();
     }
-    return ttlByLease.remove(lease) != null;
+    boolean existed = ttlByLease.remove(lease) != null;
+    barred = existed ? barred : Math.max(barred, lease);
+    return existed;
   }
 
   /** Ends all leases, as if their time had passed. */

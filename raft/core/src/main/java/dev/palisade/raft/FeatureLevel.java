@@ -22,6 +22,7 @@ package dev.palisade.raft;
  *   <li>12: {@link #ETCD_LEASES}
  *   <li>13: {@link #SUCCESSORS}
  *   <li>14: {@link #REVISION_PROOFS}
+ *   <li>15: {@link #SPARE_LEASES}
  * </ul>
  */
 public final class FeatureLevel {
@@ -86,7 +87,10 @@ public final class FeatureLevel {
   /** From this level on, a prefix can refuse a value as the proof of its lock. */
   public static final int REVISION_PROOFS = 14;
 
-  private static final int NEWEST = 14;
+  /** From this level on, one entry can grant a lease and take a place in a lock with it. */
+  public static final int SPARE_LEASES = 15;
+
+  private static final int NEWEST = 15;
 
   private FeatureLevel() {}
 

@@ -77,6 +77,9 @@ class FixtureCoverageTest {
     if (expected.contains("command 80")) {
       expected.add("meta row 6"); // Feature level 5 also has the last id of a lease.
     }
+    if (expected.contains("command 83")) {
+      expected.add("meta row 7"); // Feature level 15 also has the last barred id.
+    }
     expected.remove(PARTS_OF_CHANGES);
     found.remove("meta row 17"); // A pause of the recorder leaves it; a generated log always does.
     expected.removeAll(notInARealRunOf(newest));

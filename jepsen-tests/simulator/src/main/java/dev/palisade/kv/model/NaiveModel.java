@@ -154,6 +154,11 @@ public final class NaiveModel {
     return known == null ? 0 : known.renewals();
   }
 
+  /** The lease id that the store has picked last; 0 below the feature level of spare ids. */
+  public long newestSpare() {
+    return ownership.hasSpares ? ownership.lastPicked() : 0;
+  }
+
   public boolean hasLease(long lease) {
     return ownership.leases.containsKey(lease);
   }
@@ -184,6 +189,7 @@ public final class NaiveModel {
   public void continueAt(int level) {
     featureLevel = level;
     ownership.picksByTime = level >= FeatureLevel.ONE_TRANSACTION;
+    ownership.hasSpares = level >= FeatureLevel.SPARE_LEASES;
     fences.drains = level >= FeatureLevel.DRAINING;
   }
 

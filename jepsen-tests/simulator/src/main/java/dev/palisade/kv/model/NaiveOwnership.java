@@ -29,7 +29,9 @@ final class NaiveOwnership {
   private final TreeMap<Long, String> owners = new TreeMap<>();
 
   boolean picksByTime;
+  boolean hasSpares;
   private long lastPicked;
+  private final List<Long> revokedInVain = new ArrayList<>();
 
   NaiveOwnership(int most, NaiveKeys keys, NaiveFences fences, NaiveLocks.Revisions revisions) {
     this.most = most;
@@ -61,6 +63,7 @@ final class NaiveOwnership {
     return switch (command) {
       case Command.GrantLease(var ttl) -> grant(0, ttl, index, owner, entryTerm);
       case Command.GrantLeaseAs(var id, var ttl) -> grant(id, ttl, index, owner, entryTerm);
+      case Command.SpareAcquire spare -> acquire(spare, index, owner, entryTerm);
       case Command.RenewLeases(var ids) -> {
         List<Long> ended = new ArrayList<>();
         for (long id : ids) {
@@ -112,6 +115,9 @@ final class NaiveOwnership {
         fences.checkGuards(guards);
         fences.raiseMarks(guards, revisions.hlc());
         boolean existed = leases.containsKey(lease);
+        if (!existed && hasSpares && lease <= lastPicked) {
+          revokedInVain.add(lease);
+        }
         long[] done = existed ? end(List.of(lease), revision) : new long[] {0, revision};
         yield new Outcome.LeaseRevoked(existed, done[0], done[1]);
       }
@@ -128,6 +134,33 @@ final class NaiveOwnership {
     owners.put(id, owner);
     leases.put(id, new LeaseView(id, ttl, ttl, chosen != 0 ? index : 0, term, 0, 0));
     return new Outcome.LeaseGranted(id, ttl);
+  }
+
+  private Outcome acquire(Command.SpareAcquire command, long index, String owner, long term) {
+    long id = command.acquire().lease();
+    Outcome.LeaseGranted granted = null;
+    if (command.ttlMillis() != 0) {
+      if (id <= 0
+          || id > lastPicked
+          || leases.containsKey(id)
+          || revokedInVain.stream().anyMatch(revoked -> revoked >= id)) {
+        return new Outcome.LeaseEnded(id);
+      }
+      granted = (Outcome.LeaseGranted) grant(id, command.ttlMillis(), index, owner, term);
+    }
+    try {
+      return new Outcome.SpareAcquired(acquire(command.acquire(), index), granted, pick(index));
+    } catch (NaiveFences.RefusedException refused) {
+      if (granted != null) {
+        leases.remove(id);
+      }
+      throw refused;
+    }
+  }
+
+  /** The id that the store has picked last. */
+  long lastPicked() {
+    return lastPicked;
   }
 
   private long pick(long index) {
@@ -227,7 +260,7 @@ final class NaiveOwnership {
     return isFree;
   }
 
-  private Outcome acquire(Command.Acquire acquire, long index) {
+  private Outcome.Acquired acquire(Command.Acquire acquire, long index) {
     boolean isFree = admit(acquire);
     String lock = acquire.lock();
     NaiveLocks.NaivePlace place = new NaiveLocks.NaivePlace(index, acquire);

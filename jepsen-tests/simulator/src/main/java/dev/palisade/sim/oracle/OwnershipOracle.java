@@ -218,6 +218,11 @@ public final class OwnershipOracle {
             take(acquire.lock(), new Holder(got.token(), acquire.lease(), got.ticket()));
           }
         }
+        case Command.SpareAcquire spare -> {
+          if (outcome instanceof Outcome.SpareAcquired got) {
+            add(spare.acquire(), got.place());
+          }
+        }
         case Command.Release release -> release(release.guard());
         case Command.Leave leave ->
             updates.add(() -> holders.values().removeIf(each -> each.ticket == leave.ticket()));

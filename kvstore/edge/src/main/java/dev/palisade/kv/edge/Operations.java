@@ -158,7 +158,11 @@ record Operations(
 
   /** Refuses a lease or a wait to a connection that the node may close to make room. */
   private boolean isRefusedToStay(Operation operation, Reply reply) {
-    boolean lasts = operation.hasGrantLease() || operation.hasAwait() || operation.hasObserve();
+    boolean lasts =
+        operation.hasGrantLease()
+            || operation.getAcquire().getGrantTtlMillis() != 0
+            || operation.hasAwait()
+            || operation.hasObserve();
     String why = lasts || operation.hasRenewLeases() ? reply.connection().askToStay() : null;
     if (why == null || !lasts) {
       return false; // A refused renewal would cost its client more than a closed connection.

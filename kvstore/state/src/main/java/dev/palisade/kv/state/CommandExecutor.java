@@ -154,6 +154,9 @@ final class CommandExecutor {
     return switch (command) {
       case Command.Grant grant -> fenceRoom.searchesFor(grant.fence());
       case Command.Acquire acquire -> fenceRoom.searchesFor(acquire.lock());
+      case Command.SpareAcquire spare -> fenceRoom.searchesFor(spare.acquire().lock());
+      case Command.RevokeLease(var id, _) ->
+          ownership.leases().find(id) instanceof Lease lease && lease.keys > 0;
       case Command.DeclareExternal(var fence, _) -> fenceRoom.searchesFor(fence);
       case Command.Txn txn when txn.root().changesFences() && fences.isFull() -> true;
       default -> command.readsRows();

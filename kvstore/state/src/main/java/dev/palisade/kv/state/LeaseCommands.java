@@ -61,12 +61,13 @@ final class LeaseCommands {
 
   /**
    * Runs a command of the entry with this id and term; a lease that it grants gets this owner. The
-   * store must contain everything applied so far if the command ends leases.
+   * store must contain everything applied so far if the command ends leases that have keys.
    */
   Outcome run(Command.LeaseCommand command, long id, String owner, long entryTerm, Batch batch) {
     return switch (command) {
       case Command.GrantLease(var ttlMillis) -> grant(id, owner, ttlMillis, entryTerm, batch);
       case Command.GrantLeaseAs grant -> grantAs(grant, id, owner, entryTerm, batch);
+      case Command.SpareAcquire spare -> acquire(spare, id, owner, entryTerm, batch);
       case Command.RenewLeases(var ids) -> renew(ids, entryTerm);
       case Command.CheckpointLeases(var term, var remaining) ->
           new Outcome.LeasesCheckpointed(
@@ -91,9 +92,38 @@ final class LeaseCommands {
     if (noRoom != null) {
       return noRoom;
     }
+    return beginChosen(grant.lease(), grant.ttlMillis(), entryId, owner, term);
+  }
+
+  private Outcome.LeaseGranted beginChosen(
+      long id, long ttlMillis, long entryId, String owner, long term) {
     // Above the count of every earlier lease with this id, whose expiry may still be in flight.
-    leases.grant(grant.lease(), grant.ttlMillis(), term, owner).renewals = entryId;
-    return new Outcome.LeaseGranted(grant.lease(), grant.ttlMillis());
+    leases.grant(id, ttlMillis, term, owner).renewals = entryId;
+    return new Outcome.LeaseGranted(id, ttlMillis);
+  }
+
+  private Outcome acquire(
+      Command.SpareAcquire command, long entryId, String owner, long term, Batch batch) {
+    Command.Acquire acquire = command.acquire();
+    boolean grants = command.ttlMillis() != 0;
+    Outcome refusal =
+        grants ? admitWithSpare(acquire, entryId, owner) : queues.commands.admit(acquire, entryId);
+    if (refusal != null) {
+      return refusal;
+    }
+    Outcome.LeaseGranted granted =
+        grants ? beginChosen(acquire.lease(), command.ttlMillis(), entryId, owner, term) : null;
+    long spare = leases.ids().next(entryId, revisions.hlc());
+    leases.ids().advanceTo(spare, batch);
+    return new Outcome.SpareAcquired(queues.commands.enter(acquire, entryId), granted, spare);
+  }
+
+  private @Nullable Outcome admitWithSpare(Command.Acquire acquire, long ticket, String owner) {
+    if (!leases.ids().isUsableSpare(acquire.lease())) {
+      return new Outcome.LeaseEnded(acquire.lease());
+    }
+    Outcome noRoom = refusalOfGrant(owner);
+    return noRoom != null ? noRoom : queues.commands.admit(acquire, ticket, owner, 0);
   }
 
   private Outcome grant(long entryId, String owner, long ttlMillis, long term, Batch batch) {
@@ -202,6 +232,7 @@ final class LeaseCommands {
     queues.fences.raiseMarks(guards, revisions.hlc());
     Lease lease = leases.find(id);
     if (lease == null) {
+      leases.ids().bar(id, batch);
       return new Outcome.LeaseRevoked(false, 0, revisions.newest());
     }
     long deleted = lease.keys;

@@ -114,6 +114,7 @@ public final class Scrub {
             Layout.MEMBERSHIP_KEY,
             Layout.CLUSTER_KEY,
             Layout.LAST_LEASE_KEY,
+            Layout.BARRED_LEASE_KEY,
             Layout.CLOCK_FAULTS_KEY)) {
       byte[] row = store.get(key);
       if (row != null) {

@@ -52,6 +52,7 @@ class ModelTest {
               "LeaseRevoked",
               "LeaseEnded",
               "Acquired",
+              "SpareAcquired",
               "Left",
               "Proclaimed",
               "Fenced STALE",

@@ -143,6 +143,7 @@ final class OwnershipWords {
               ? "token %d (ticket %d)".formatted(token, ticket)
               : "position %d in the queue (ticket %d): %s"
                   .formatted(position, ticket, StoreText.now(state));
+      case Outcome.SpareAcquired(var place, _, var spare) -> of(place) + ", spare " + spare;
       case Outcome.Left(var existed, var token, var revision) ->
           !existed
               ? "there is no such place"

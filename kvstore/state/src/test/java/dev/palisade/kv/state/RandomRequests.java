@@ -169,6 +169,9 @@ public final class RandomRequests {
     TreeSet<Long> some = new TreeSet<>(Long::compareUnsigned);
     some.addAll(list(3, this::lease));
     some.remove(0L);
+    if (model.newestSpare() != 0 && random.nextBoolean()) {
+      return withSpare(model.newestSpare() - (random.nextBoolean() ? 0 : random.nextInt(4) - 1));
+    }
     return switch (random.nextInt(8)) {
       case 0, 1, 2, 3 -> new Command.GrantLease(1 + random.nextInt(10));
       case 4 -> new Command.RenewLeases(List.copyOf(some));
@@ -183,6 +186,19 @@ public final class RandomRequests {
               term, some.stream().map(id -> new Command.Expiring(id, renewals)).toList());
       default -> new Command.RevokeLease(lease(), List.of());
     };
+  }
+
+  private Command withSpare(long spare) {
+    return switch (random.nextInt(6)) {
+      case 0 -> new Command.RevokeLease(spare, List.of());
+      case 1 -> new Command.SpareAcquire(acquire(pick(LOCKS), lease()), 0);
+      default -> new Command.SpareAcquire(acquire(pick(FENCES), spare), 1 + random.nextInt(10));
+    };
+  }
+
+  private Command.Acquire acquire(String lock, long lease) {
+    return new Command.Acquire(
+        lock, lease, "holder " + random.nextInt(3), share(), random.nextInt(5) == 0);
   }
 
   /** Mostly one that exists. */
@@ -200,9 +216,7 @@ public final class RandomRequests {
               lock, tickets.isEmpty() ? 1 : tickets.get(random.nextInt(tickets.size())));
       case 1 -> new Command.Release(guard(lock));
       case 2 -> new Command.Proclaim(guard(lock), value());
-      default ->
-          new Command.Acquire(
-              lock, lease(), "holder " + random.nextInt(3), share(), random.nextInt(5) == 0);
+      default -> acquire(lock, lease());
     };
   }
 

@@ -10,9 +10,11 @@ import dev.palisade.kv.edge.audit.AuditedOperation;
 import dev.palisade.kv.edge.observe.CallTimes;
 import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireOutcomes;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.GrantLeaseResponse;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.Invariant;
@@ -425,8 +427,8 @@ public abstract class InFlight implements QueuedOperation {
 
   /** A connection is silent between two renewals, and must not count as idle then. */
   private void noteLeases(Result.Builder result) {
-    if (result.hasGrantLease()) {
-      connection().leased(nowNanos(), result.getGrantLease().getTtlMillis());
+    if (WireOutcomes.grantedLease(result) instanceof GrantLeaseResponse granted) {
+      connection().leased(nowNanos(), granted.getTtlMillis());
     } else if (result.getRenewLeases().getTtlMillisCount() > 0) {
       connection().leased(nowNanos(), Collections.max(result.getRenewLeases().getTtlMillisList()));
     } else if (result.hasRenewLeases()) {

@@ -1,10 +1,12 @@
 package dev.palisade.kv.edge.load;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.wire.WireOutcomes;
 import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.ClientsResponse;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FencedDetail;
+import dev.palisade.proto.kv.GrantLeaseResponse;
 import dev.palisade.proto.kv.RefusedWrite.Reason;
 import dev.palisade.proto.kv.ResultOrBuilder;
 import java.util.ArrayList;
@@ -48,8 +50,8 @@ public final class ClientTrail {
     if (queued != null && !result.hasError()) {
       asked(queued, nowNanos);
     }
-    if (result.hasGrantLease()) {
-      renewed(List.of(result.getGrantLease().getLease()), caller.get(), nowNanos);
+    if (WireOutcomes.grantedLease(result) instanceof GrantLeaseResponse granted) {
+      renewed(List.of(granted.getLease()), caller.get(), nowNanos);
     } else if (result.hasRenewLeases()) {
       renewed(
           without(call.renewed(), result.getRenewLeases().getEndedList()), caller.get(), nowNanos);

@@ -247,8 +247,16 @@ public final class WireCommands {
         };
     boolean takesOne = mode == LockShare.Mode.PERMITS && acquire.getPermits() == 0;
     LockShare share = new LockShare(mode, takesOne ? 1 : acquire.getPermits(), acquire.getLimit());
-    return new Command.Acquire(
-        acquire.getLock(), acquire.getLease(), acquire.getHolder(), share, acquire.getOnlyIfFree());
+    Command.Acquire place =
+        new Command.Acquire(
+            acquire.getLock(),
+            acquire.getLease(),
+            acquire.getHolder(),
+            share,
+            acquire.getOnlyIfFree());
+    return acquire.getWantsSpareLease() || acquire.getGrantTtlMillis() != 0
+        ? new Command.SpareAcquire(place, acquire.getGrantTtlMillis())
+        : place;
   }
 
   private static Command leave(LeaveRequest leave) {

@@ -36,6 +36,7 @@ import dev.palisade.proto.kv.ReleaseResponse;
 import dev.palisade.proto.kv.RemoveQuotaResponse;
 import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.ResultOrBuilder;
 import dev.palisade.proto.kv.RevokeLeaseResponse;
 import dev.palisade.proto.kv.SetQuotaResponse;
 import dev.palisade.proto.kv.UnprotectResponse;
@@ -176,9 +177,7 @@ public final class WireOutcomes {
 
   private static void writeLease(Outcome.OfLease outcome, Result.Builder result) {
     switch (outcome) {
-      case Outcome.LeaseGranted(var lease, var ttlMillis) ->
-          result.setGrantLease(
-              GrantLeaseResponse.newBuilder().setLease(lease).setTtlMillis(ttlMillis));
+      case Outcome.LeaseGranted granted -> result.setGrantLease(lease(granted));
       case Outcome.LeasesRenewed(var ended) ->
           result.setRenewLeases(RenewLeasesResponse.newBuilder().addAllEnded(ended));
       case Outcome.LeaseRevoked(var existed, var deletedKeys, var revision) ->
@@ -194,19 +193,39 @@ public final class WireOutcomes {
 
   private static void writeLock(Outcome.OfLock outcome, Result.Builder result) {
     switch (outcome) {
-      case Outcome.Acquired(var ticket, var token, var position, var state) ->
-          result.setAcquire(
-              AcquireResponse.newBuilder()
-                  .setTicket(ticket)
-                  .setToken(token)
-                  .setPosition(position)
-                  .setState(WireValues.fence(state)));
+      case Outcome.Acquired place -> result.setAcquire(place(place));
+      case Outcome.SpareAcquired(var place, var granted, var spareLease) -> {
+        AcquireResponse.Builder answer = place(place).setSpareLease(spareLease);
+        result.setAcquire(granted == null ? answer : answer.setGranted(lease(granted)));
+      }
       case Outcome.Left(var existed, var token, var revision) ->
           result.setLeave(
               LeaveResponse.newBuilder().setExisted(existed).setToken(token).setRevision(revision));
       case Outcome.Proclaimed(var revision, var hlc) ->
           result.setProclaim(ProclaimResponse.newBuilder().setRevision(revision).setHlc(hlc));
     }
+  }
+
+  private static GrantLeaseResponse.Builder lease(Outcome.LeaseGranted granted) {
+    return GrantLeaseResponse.newBuilder()
+        .setLease(granted.lease())
+        .setTtlMillis(granted.ttlMillis());
+  }
+
+  private static AcquireResponse.Builder place(Outcome.Acquired place) {
+    return AcquireResponse.newBuilder()
+        .setTicket(place.ticket())
+        .setToken(place.token())
+        .setPosition(place.position())
+        .setState(WireValues.fence(place.state()));
+  }
+
+  /** The lease that the operation of this result has granted; null if none. */
+  public static @Nullable GrantLeaseResponse grantedLease(ResultOrBuilder result) {
+    if (result.hasGrantLease()) {
+      return result.getGrantLease();
+    }
+    return result.getAcquire().hasGranted() ? result.getAcquire().getGranted() : null;
   }
 
   private static FenceHistoryResponse.Builder history(FenceRemembered remembered) {

@@ -186,7 +186,8 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     } else {
       send(outcome);
     }
-    if (outcome instanceof Outcome.LeaseGranted) {
+    if (outcome instanceof Outcome.LeaseGranted
+        || (outcome instanceof Outcome.SpareAcquired spare && spare.granted() != null)) {
       mutations.leaseGranted(nowNanos());
     }
     mutations.answerLockWaiters();

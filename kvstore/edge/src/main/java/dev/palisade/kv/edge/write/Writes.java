@@ -90,12 +90,21 @@ public final class Writes {
       return;
     }
     if (leadership.isHere()) {
-      lead(operation, FlatTxnCodec.forLevel(request, state.get().featureLevel()), arrival);
+      lead(operation, forLevel(request, state.get().featureLevel()), arrival);
     } else if (calls.routing().mayForward(arrival.reply())) {
       forward(operation, request, arrival);
     } else {
       calls.refuse(operation, leadership.refusal(arrival.nowNanos()), arrival.reply());
     }
+  }
+
+  /** The same request in the commands that this feature level has, where they will do. */
+  private static Request forLevel(Request request, int level) {
+    return level < FeatureLevel.SPARE_LEASES
+            && request.command() instanceof Command.SpareAcquire(var acquire, var ttlMillis)
+            && ttlMillis == 0
+        ? new Request(request.once(), acquire, request.answer(), request.caller())
+        : FlatTxnCodec.forLevel(request, level);
   }
 
   private void forward(Operation operation, Request request, Arrival arrival) {

@@ -152,6 +152,11 @@ public final class Needs {
   private void walk(Command.LeaseCommand command) {
     switch (command) {
       case Command.GrantLease _, Command.GrantLeaseAs _ -> cluster(Verb.LEASE);
+      case Command.SpareAcquire(var acquire, var ttlMillis) when ttlMillis == 0 -> walk(acquire);
+      case Command.SpareAcquire(var acquire, _) -> {
+        cluster(Verb.LEASE);
+        fence(Verb.FENCE_GRANT, acquire.lock());
+      }
       case Command.RenewLeases(var leases) -> found.addAll(ofLeases(leases));
       case Command.RevokeLease(var lease, var guards) -> {
         found.add(new Need.UseOfLease(lease)); // The executor adds more, unless the caller owns it.

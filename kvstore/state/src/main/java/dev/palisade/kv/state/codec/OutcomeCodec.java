@@ -61,6 +61,7 @@ public final class OutcomeCodec {
   private static final int IMPOSSIBLE = 71;
   private static final int NOT_HOLDER = 72;
   private static final int PAGED_TXN_DONE = 80;
+  private static final int SPARE_ACQUIRED = 81;
 
   private OutcomeCodec() {}
 
@@ -266,11 +267,15 @@ public final class OutcomeCodec {
 
   private static void write(PayloadWriter writer, Outcome.OfLock outcome) {
     switch (outcome) {
-      case Outcome.Acquired(var ticket, var token, var position, var state) -> {
-        writeNumber(writer, ACQUIRED, ticket);
-        writer.varint(token);
-        writer.varint(position);
-        writeFence(writer, state);
+      case Outcome.Acquired place -> writePlace(writer, ACQUIRED, place);
+      case Outcome.SpareAcquired(var place, var granted, var spareLease) -> {
+        writePlace(writer, SPARE_ACQUIRED, place);
+        writer.bool(granted != null);
+        if (granted != null) {
+          writer.varint(granted.lease());
+          writer.varint(granted.ttlMillis());
+        }
+        writer.varint(spareLease);
       }
       case Outcome.Left(var existed, var token, var revision) -> {
         writer.number8(LEFT);
@@ -285,6 +290,18 @@ public final class OutcomeCodec {
     }
   }
 
+  private static void writePlace(PayloadWriter writer, int code, Outcome.Acquired place) {
+    writeNumber(writer, code, place.ticket());
+    writer.varint(place.token());
+    writer.varint(place.position());
+    writeFence(writer, place.state());
+  }
+
+  private static Outcome.Acquired readPlace(PayloadReader reader) {
+    return new Outcome.Acquired(
+        reader.varint(), reader.varint(), reader.varint(), readFence(reader));
+  }
+
   private static Outcome readOwnership(int code, PayloadReader reader) {
     return switch (code) {
       case LEASE_GRANTED -> new Outcome.LeaseGranted(reader.varint(), reader.varint());
@@ -293,9 +310,12 @@ public final class OutcomeCodec {
       case LEASES_EXPIRED -> new Outcome.LeasesExpired(reader.smallNumber());
       case LEASE_REVOKED ->
           new Outcome.LeaseRevoked(reader.bool(), reader.varint(), reader.varint());
-      case ACQUIRED ->
-          new Outcome.Acquired(
-              reader.varint(), reader.varint(), reader.varint(), readFence(reader));
+      case ACQUIRED -> readPlace(reader);
+      case SPARE_ACQUIRED ->
+          new Outcome.SpareAcquired(
+              readPlace(reader),
+              reader.bool() ? new Outcome.LeaseGranted(reader.varint(), reader.varint()) : null,
+              reader.varint());
       case LEFT -> new Outcome.Left(reader.bool(), reader.varint(), reader.varint());
       case PROCLAIMED -> new Outcome.Proclaimed(reader.varint(), reader.number64());
       default -> throw reader.malformed("outcome code " + code);

@@ -74,6 +74,7 @@ public final class RequestCodec {
   private static final int PAGED_TXN = 80;
   private static final int FENCED_REVOKE = 81;
   private static final int PROTECT_BY_REVISION = 82;
+  private static final int SPARE_ACQUIRE = 83;
 
   private RequestCodec() {}
 
@@ -322,6 +323,11 @@ public final class RequestCodec {
         writeNumber(writer, GRANT_LEASE_AS, lease);
         writer.varint(ttlMillis);
       }
+      case Command.SpareAcquire(var acquire, var ttlMillis) -> {
+        writer.number8(SPARE_ACQUIRE);
+        writeFields(writer, acquire);
+        writer.varint(ttlMillis);
+      }
       case Command.RenewLeases(var leases) -> {
         writeNumber(writer, RENEW_LEASES, leases.size());
         leases.forEach(writer::varint);
@@ -356,11 +362,7 @@ public final class RequestCodec {
     switch (command) {
       case Command.Acquire acquire -> {
         writer.number8(ACQUIRE);
-        writer.text(acquire.lock());
-        writer.varint(acquire.lease());
-        writer.text(acquire.holder());
-        acquire.share().write(writer);
-        writer.bool(acquire.onlyIfFree());
+        writeFields(writer, acquire);
       }
       case Command.Leave(var lock, var ticket) -> {
         writer.number8(LEAVE);
@@ -374,6 +376,19 @@ public final class RequestCodec {
         writer.bytes(value);
       }
     }
+  }
+
+  private static void writeFields(PayloadWriter writer, Command.Acquire acquire) {
+    writer.text(acquire.lock());
+    writer.varint(acquire.lease());
+    writer.text(acquire.holder());
+    acquire.share().write(writer);
+    writer.bool(acquire.onlyIfFree());
+  }
+
+  private static Command.Acquire readAcquire(PayloadReader reader) {
+    return new Command.Acquire(
+        reader.text(), reader.varint(), reader.text(), LockShare.read(reader), reader.bool());
   }
 
   private static Command readOwnershipCommand(int code, PayloadReader reader) {
@@ -393,9 +408,8 @@ public final class RequestCodec {
               reader.list(2, () -> new Command.Expiring(reader.varint(), reader.varint())));
       case REVOKE_LEASE -> new Command.RevokeLease(reader.varint(), List.of());
       case FENCED_REVOKE -> new Command.RevokeLease(reader.varint(), FieldCodec.readGuards(reader));
-      case ACQUIRE ->
-          new Command.Acquire(
-              reader.text(), reader.varint(), reader.text(), LockShare.read(reader), reader.bool());
+      case ACQUIRE -> readAcquire(reader);
+      case SPARE_ACQUIRE -> new Command.SpareAcquire(readAcquire(reader), reader.varint());
       case LEAVE -> new Command.Leave(reader.text(), reader.varint());
       case PROCLAIM ->
           new Command.Proclaim(new Guard(reader.text(), reader.varint()), reader.bytes());

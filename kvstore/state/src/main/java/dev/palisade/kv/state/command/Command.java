@@ -19,7 +19,6 @@ public sealed interface Command {
   default boolean readsRows() {
     return this instanceof Compact
         || this instanceof ExpireLeases
-        || this instanceof RevokeLease
         || this instanceof EndHoldings
         || (this instanceof Txn txn && txn.root.readsThePast());
   }
@@ -31,6 +30,7 @@ public sealed interface Command {
           root.allFences().isEmpty() ? dialect.featureLevel : FeatureLevel.ONE_TRANSACTION;
       case RevokeLease(_, var guards) when !guards.isEmpty() -> FeatureLevel.ONE_TRANSACTION;
       case ProtectByLock(_, var lock) when lock.requiresRevision() -> FeatureLevel.REVISION_PROOFS;
+      case SpareAcquire _ -> FeatureLevel.SPARE_LEASES;
       case ProtectByLock _, GrantLeaseAs _ -> FeatureLevel.ANY_NODE;
       case ChangeAccessIf(_, var change, _) ->
           Math.max(FeatureLevel.ANY_NODE, change.featureLevel());
@@ -167,6 +167,13 @@ public sealed interface Command {
   record GrantLeaseAs(long lease, long ttlMillis) implements LeaseCommand {}
 
   /**
+   * Takes a lock or a place, and picks a spare id for the lease of the client's next attempt.
+   *
+   * @param ttlMillis if not 0, the lease has a spare id and begins here, unless the lock refuses
+   */
+  record SpareAcquire(Acquire acquire, long ttlMillis) implements LeaseCommand {}
+
+  /**
    * Renews leases through the log. Most renewals are not in the log; these are, because another
    * entry in flight could end the lease, or because a checkpoint shortened it.
    */
@@ -189,7 +196,10 @@ public sealed interface Command {
    */
   record ExpireLeases(long term, List<Expiring> leases) implements LeaseCommand {}
 
-  /** Ends a lease if all tokens are live; does nothing if it does not exist. */
+  /**
+   * Ends a lease if all tokens are live. If it does not exist, no {@link SpareAcquire} can begin it
+   * afterwards.
+   */
   record RevokeLease(long lease, List<Guard> guards) implements LeaseCommand {}
 
   /**

@@ -406,6 +406,8 @@ public final class Limits {
     return switch (command) {
       case Command.GrantLease(var ttlMillis) -> checkTtl(ttlMillis, MOST_LEASE_MILLIS);
       case Command.GrantLeaseAs(_, var ttlMillis) -> checkTtl(ttlMillis, LONGEST_LEASE_MILLIS);
+      case Command.SpareAcquire(var acquire, var ttlMillis) ->
+          first(check(acquire), ttlMillis == 0 ? null : checkTtl(ttlMillis, LONGEST_LEASE_MILLIS));
       case Command.RenewLeases(var leases) -> tooManyLeases(leases.size());
       case Command.CheckpointLeases(_, var leases) ->
           first(

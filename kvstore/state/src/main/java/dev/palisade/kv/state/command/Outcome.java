@@ -76,6 +76,14 @@ public sealed interface Outcome {
   record Acquired(long ticket, long token, long position, FenceState state) implements OfLock {}
 
   /**
+   * The same, with an id for a later lease.
+   *
+   * @param granted null if the lease existed before
+   */
+  record SpareAcquired(Acquired place, @Nullable LeaseGranted granted, long spareLease)
+      implements OfLock {}
+
+  /**
    * @param token that was released; 0 if the place did not hold the lock
    */
   record Left(boolean existed, long token, long revision) implements OfLock {}

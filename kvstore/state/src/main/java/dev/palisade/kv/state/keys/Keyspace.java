@@ -276,6 +276,9 @@ public final class Keyspace {
    * must read no key afterwards.
    */
   public void deleteKeysOf(Lease lease, LeasedKeys leased) {
+    if (lease.keys == 0) {
+      return;
+    }
     Iterable<byte[]> keys = leased.of(lease);
     Supplier<VersionScan> versions =
         () -> new LeaseScan(store, lease.id, keys.iterator(), pieces.keysOfAStep());

@@ -20,6 +20,10 @@ import java.util.function.LongPredicate;
  *
  * <p>Ids keep their 16 digits after a small jump of the revisions. That does no harm: etcd's ids
  * have up to 19 digits, so its clients hold them as text.
+ *
+ * <p>A <em>spare</em> id was picked for a lease that its client may begin later. I1: after a
+ * revoke, its lease never begins. One number keeps this: the revoke of a lease that does not exist
+ * bars all spare ids up to its own. That is rare, and costs other clients only one more request.
  */
 public final class LeaseIds {
   /** In the year 2112. A later time is ignored, so ids stay below 2<sup>53</sup> with any clock. */
@@ -38,6 +42,9 @@ public final class LeaseIds {
   /** Every further id is higher; 0 while the state has no row for it. */
   private long last;
 
+  /** No spare id up to this one is usable; 0 while the state has no row for it. */
+  private long barred;
+
   LeaseIds(StateHash hash, MembershipRow membership, LongPredicate isTaken) {
     this.hash = hash;
     this.membership = membership;
@@ -45,11 +52,17 @@ public final class LeaseIds {
   }
 
   void load(Store store) {
-    byte[] row = store.get(Layout.LAST_LEASE_KEY);
-    if (row != null) {
-      RowDamage.requireLength("the last lease id", row, Long.BYTES);
-      last = BigEndian.getLong(row, 0);
+    last = read(store, Layout.LAST_LEASE_KEY, "the last lease id");
+    barred = read(store, Layout.BARRED_LEASE_KEY, "the last barred lease id");
+  }
+
+  private static long read(Store store, byte[] key, String what) {
+    byte[] row = store.get(key);
+    if (row == null) {
+      return 0;
     }
+    RowDamage.requireLength(what, row, Long.BYTES);
+    return BigEndian.getLong(row, 0);
   }
 
   /**
@@ -74,12 +87,30 @@ public final class LeaseIds {
     if (!followsClock()) {
       return;
     }
-    if (last != 0) {
-      hash.subtract(Layout.META, Layout.LAST_LEASE_KEY, row());
-    }
+    replace(Layout.LAST_LEASE_KEY, last, id, batch);
     last = id;
-    hash.add(Layout.META, Layout.LAST_LEASE_KEY, row());
-    batch.put(Layout.LAST_LEASE_KEY, row());
+  }
+
+  /** Whether a lease may begin with this spare id. */
+  public boolean isUsableSpare(long id) {
+    return barred < id && id <= last && !isTaken.test(id);
+  }
+
+  /** A revoke has found no lease with this id. Keeps I1. */
+  public void bar(long id, Batch batch) {
+    if (membership.featureLevel() >= FeatureLevel.SPARE_LEASES && isUsableSpare(id)) {
+      replace(Layout.BARRED_LEASE_KEY, barred, id, batch);
+      barred = id;
+    }
+  }
+
+  private void replace(byte[] key, long before, long now, Batch batch) {
+    if (before != 0) {
+      hash.subtract(Layout.META, key, rowOf(before));
+    }
+    byte[] row = rowOf(now);
+    hash.add(Layout.META, key, row);
+    batch.put(key, row);
   }
 
   /** If no time has passed since the backup, the clock cannot skip the old cluster's later ids. */
@@ -98,9 +129,9 @@ public final class LeaseIds {
     return micros > LATEST_MICROS ? 0 : micros;
   }
 
-  private byte[] row() {
+  private static byte[] rowOf(long id) {
     byte[] row = new byte[Long.BYTES];
-    BigEndian.putLong(row, 0, last);
+    BigEndian.putLong(row, 0, id);
     return row;
   }
 }

@@ -58,7 +58,9 @@ public final class LeasesAhead {
           checkpoint.leases().forEach(each -> shortened.put(each.lease(), index));
       case Command.GrantLeaseAs grant when grant.lease() != 0 -> granted.put(grant.lease(), index);
       case Command.GrantLease _, Command.GrantLeaseAs _ -> picksIdAt = index;
-      case Command.RenewLeases _ -> {}
+      case Command.SpareAcquire spare when spare.ttlMillis() != 0 ->
+          granted.put(spare.acquire().lease(), index);
+      case Command.SpareAcquire _, Command.RenewLeases _ -> {}
     }
   }
 

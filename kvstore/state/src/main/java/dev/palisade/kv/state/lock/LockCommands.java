@@ -69,9 +69,14 @@ public final class LockCommands {
   /** Why it gets no place; otherwise this makes room for the fence, and returns null. */
   public Outcome.@Nullable Refused admit(Command.Acquire acquire, long ticket) {
     Lease lease = leases.find(acquire.lease());
-    if (lease == null) {
-      return new Outcome.LeaseEnded(acquire.lease());
-    }
+    return lease == null
+        ? new Outcome.LeaseEnded(acquire.lease())
+        : admit(acquire, ticket, lease.owner, lease.placeCount());
+  }
+
+  /** The same for a lease, which need not exist yet, with this owner and so many places. */
+  public Outcome.@Nullable Refused admit(
+      Command.Acquire acquire, long ticket, String owner, int places) {
     String name = acquire.lock();
     FenceState before = fences.find(name);
     Place place = Place.waiting(ticket, acquire);
@@ -83,7 +88,7 @@ public final class LockCommands {
       return held(before);
     }
     Outcome.Refused refusal = room.refusalWithoutForgetting(name);
-    refusal = refusal != null ? refusal : refusalOf(place, lease, before);
+    refusal = refusal != null ? refusal : refusalOf(place, owner, places, before);
     return refusal != null ? refusal : room.make(name);
   }
 
@@ -130,8 +135,8 @@ public final class LockCommands {
   }
 
   private Outcome.@Nullable Refused refusalOf(
-      Place place, Lease lease, @Nullable FenceState before) {
-    String invalid = whyInvalid(place, lease, before);
+      Place place, String owner, int places, @Nullable FenceState before) {
+    String invalid = whyInvalid(place, places, before);
     if (invalid != null) {
       return new Outcome.Invalid(invalid);
     }
@@ -144,10 +149,10 @@ public final class LockCommands {
               Limits.WAITERS,
               place.lock()));
     }
-    return locks.refusalOf(place, place.costBytes());
+    return locks.refusalOf(owner, place.costBytes());
   }
 
-  private @Nullable String whyInvalid(Place place, Lease lease, @Nullable FenceState before) {
+  private @Nullable String whyInvalid(Place place, int places, @Nullable FenceState before) {
     if (before != null && before.kind() == FenceKind.EXTERNAL) {
       return String.format(
           Locale.ROOT,
@@ -161,11 +166,11 @@ public final class LockCommands {
               + " try again later",
           place.lock());
     }
-    if (lease.placeCount() >= Limits.LEASE_PLACES) {
+    if (places >= Limits.LEASE_PLACES) {
       return String.format(
           Locale.ROOT,
           "lease %d has %,d places in locks, the limit; use another lease",
-          lease.id,
+          place.lease(),
           Limits.LEASE_PLACES);
     }
     return null;
@@ -282,7 +287,7 @@ public final class LockCommands {
               guard.token(),
               guard.fence()));
     }
-    Outcome full = locks.refusalOf(holder, value.length - holder.value().length);
+    Outcome full = locks.refusalOf(locks.ownerOf(holder), value.length - holder.value().length);
     if (full != null) {
       return full;
     }

@@ -168,7 +168,7 @@ public final class Locks {
   }
 
   /** Why there is no room for a new place, or for a longer one; null if there is. */
-  Outcome.@Nullable NoRoom refusalOf(Place place, long moreBytes) {
+  Outcome.@Nullable NoRoom refusalOf(String owner, long moreBytes) {
     if (moreBytes > bytes.limit() - bytes.total()) {
       return new Outcome.NoRoom(
           String.format(
@@ -177,7 +177,6 @@ public final class Locks {
                   + " and values",
               bytes.limit()));
     }
-    String owner = ownerOf(place);
     return moreBytes > 0 && drains.getAsBoolean() && bytes.isUsedUpBy(owner)
         ? new Outcome.NoRoom(
             String.format(
@@ -194,7 +193,7 @@ public final class Locks {
     return bytes;
   }
 
-  private String ownerOf(Place place) {
+  String ownerOf(Place place) {
     Lease lease = leases.find(place.lease());
     return lease == null ? "" : lease.owner;
   }

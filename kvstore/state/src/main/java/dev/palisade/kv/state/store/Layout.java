@@ -57,6 +57,9 @@ public final class Layout {
   /** The last lease id that the store has picked, from feature level 5 on. */
   public static final byte[] LAST_LEASE_KEY = {META, 6};
 
+  /** The highest spare lease id that is no longer usable, from feature level 15 on. */
+  public static final byte[] BARRED_LEASE_KEY = {META, 7};
+
   /** See {@link ClockFaults}; from feature level 6 on. */
   public static final byte[] CLOCK_FAULTS_KEY = {META, 17};
 

@@ -64,6 +64,10 @@ final class NaiveAuthorizer {
           fence(who, acquire.lock(), Verb.FENCE_GRANT)
               && has(who, Verb.LEASE)
               && owns(who, acquire.lease());
+      case Command.SpareAcquire(var acquire, var ttlMillis) ->
+          ttlMillis == 0
+              ? mayRun(who, acquire)
+              : fence(who, acquire.lock(), Verb.FENCE_GRANT) && has(who, Verb.LEASE);
       case Command.Leave leave -> fence(who, leave.lock(), Verb.FENCE_RELEASE);
       case Command.Proclaim proclaim -> fence(who, proclaim.guard().fence(), Verb.FENCE_GRANT);
       case Command.CloseSession(var session) -> sessions.getOrDefault(session, who).equals(who);

@@ -120,6 +120,9 @@ class RandomRolesTest {
         .as("seed %d: %s by %s with %s: %s", seed, command, who, naive.rules.get(who), outcome)
         .isEqualTo(!isAllowed);
     denied += isAllowed ? 0 : 1;
+    if (outcome instanceof Outcome.SpareAcquired spare && spare.granted() != null) {
+      naive.leases.put(spare.granted().lease(), who);
+    }
     if (outcome instanceof Outcome.LeaseGranted(var lease, _)) {
       naive.leases.put(lease, who);
     }
