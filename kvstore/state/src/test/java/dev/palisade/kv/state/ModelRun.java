@@ -111,7 +111,9 @@ public final class ModelRun {
     }
     boolean drains = level >= FeatureLevel.DRAINING;
     if (level < FeatureLevel.newest() && random.nextInt(drains ? 60 : 400) == 0) {
-      level = drains ? level + 1 : FeatureLevel.DRAINING;
+      // Step by step alone, a run would end before it reaches the newest levels.
+      int next = random.nextInt(8) == 0 ? FeatureLevel.newest() : level + 1;
+      level = drains ? next : FeatureLevel.DRAINING;
       model.pass(clock);
       model.continueAt(level);
       Entry raise = TestMachine.membership(id.index(), clock, level);
