@@ -77,6 +77,9 @@ public final class WatchStream {
   /** Whether its client has quickly read a full message, and all messages since. */
   private boolean isQuick;
 
+  /** Whether what it was sent counts as a full message, however few bytes it has. */
+  private boolean wasCutShort;
+
   /** Those of the sent bytes that count as reserved, not as unread. */
   private long reservedBytes;
 
@@ -301,6 +304,14 @@ public final class WatchStream {
     return isQuick ? watches.burstBytes() : 0;
   }
 
+  /**
+   * A read of the store has ended before the newest revision. It counts bytes on the heap, so its
+   * message is shorter than a full one.
+   */
+  void cutShort() {
+    wasCutShort = waitingBytes > 0;
+  }
+
   private boolean hasDrained() {
     if (ended || !client.isReady()) {
       return false;
@@ -308,8 +319,9 @@ public final class WatchStream {
     if (sentBytes > 0) {
       // The stream is ready, so earlier messages were sent.
       isQuick =
-          (isQuick || sentBytes >= MOST_WAITING_BYTES)
+          (isQuick || wasCutShort || sentBytes >= MOST_WAITING_BYTES)
               && watches.nowNanos() - sentNanos < QUICK_NANOS;
+      wasCutShort = false;
       releaseSent();
       unreadNotices = 0;
       hasRead = true;

@@ -748,6 +748,9 @@ public final class Watches {
     }
     ChangeReader.Part part = read.part();
     send(part.revisions(), index, Source.CHECKED);
+    if (part.throughRevision() < position) {
+      index.watches().forEach(watch -> watch.stream().cutShort());
+    }
     if (part.wideRevision() != 0) {
       divert(index.watches(), index, part.wideRevision());
     }

@@ -233,6 +233,30 @@ class WatchesTest {
     assertThat(watcher.heldBytes()).isLessThan(WatchStream.MOST_WAITING_BYTES + 110_000);
   }
 
+  @Test
+  void aWatcherThatIsFarBehindAndReadsQuicklyCatchesUpInLongSteps() throws Exception {
+    OneNode node = OneNode.leading();
+    TestClient client = new TestClient(node);
+    for (int i = 1; i <= 1_500; i++) {
+      client.send(put(i, "k", "x".repeat(2_000)));
+      if (i % 100 == 0) {
+        node.settle();
+      }
+    }
+    TestWatcher watcher = new TestWatcher(node);
+    watcher.pausesAtMessages = true;
+    watcher.start(all(1, 1));
+
+    for (int turn = 0; turn < 5; turn++) {
+      node.pass(10);
+      watcher.takes = true;
+      watcher.stream.ready();
+      node.settle();
+    }
+
+    assertThat(watcher.of(1)).hasSize(1 + 1_500);
+  }
+
   private static TestWatcher writeWhileItReadsEvery(OneNode node, long millis) throws Exception {
     TestClient client = new TestClient(node);
     TestWatcher watcher = new TestWatcher(node);
