@@ -66,6 +66,19 @@ class CompareIT {
   }
 
   @Test
+  void locksAreMeasuredAsJobsAndAsAQueue() {
+    int exitCode =
+        compare(
+            "--locks", "--rounds=1", "--in-flight=4", "--seconds=1", "--warm-up=0", "--keys=50");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8).lines())
+        .filteredOn(row -> row.startsWith("palisade "))
+        .map(row -> row.split(" +", -1))
+        .map(cells -> cells[1] + " with " + cells[8] + " errors")
+        .containsExactly("put with 0 errors", "job with 0 errors", "queue with 0 errors");
+  }
+
+  @Test
   void aColdStartHasARowForEachIntervalAndOneForTheRestart() {
     int exitCode =
         bench("cold", "--rounds=1", "--intervals=2", "--seconds=1", "--in-flight=4", "--json");
