@@ -144,7 +144,7 @@ final class Acquisition {
               }
               lease.begin(sent.windowOf(options.ttl().toMillis()));
               if (beginsToWait(lease)) {
-                proceed(lease, place);
+                proceed(lease, place, true);
               }
             });
   }
@@ -284,16 +284,17 @@ final class Acquisition {
         queueAgainOrFail(lease, failure);
       }
     } else {
-      proceed(lease, place);
+      proceed(lease, place, true);
     }
   }
 
-  private void proceed(KeptLease lease, Place place) {
+  private void proceed(KeptLease lease, Place place, boolean hasJustJoined) {
     if (place.token() != 0) {
       succeed(lease, place.ticket(), place.token());
     } else if (place.waits()) {
       Duration atMost = longer(shorter(remainingWait(), LONGEST_WAIT), Duration.ZERO);
-      kind.beforeLook(place, leases.clusterOf(lease), atMost, () -> await(lease, place));
+      kind.beforeLook(
+          place, leases.clusterOf(lease), atMost, () -> await(lease, place, hasJustJoined));
     } else {
       queueAgainOrFail(
           lease,
@@ -304,7 +305,7 @@ final class Acquisition {
     }
   }
 
-  private void await(KeptLease lease, Place place) {
+  private void await(KeptLease lease, Place place, boolean hasJustJoined) {
     if (!waitsWith(lease)) {
       return;
     }
@@ -319,12 +320,13 @@ final class Acquisition {
       timeout = shorter(timeout, shorter(left, timeout).plus(LAST_ANSWER));
     }
     calls
-        .start(look(lease, place.ticket(), atMost, timeout).blocking(isBlocking))
+        .start(look(lease, place.ticket(), atMost, timeout, hasJustJoined).blocking(isBlocking))
         .whenComplete((answer, why) -> onTurn(lease, place, answer, why));
   }
 
-  private Request<Place> look(KeptLease lease, long ticket, Duration atMost, Duration timeout) {
-    return kind.look(lease.id(), leases.clusterOf(lease), ticket, atMost, timeout);
+  private Request<Place> look(
+      KeptLease lease, long ticket, Duration atMost, Duration timeout, boolean followsJoin) {
+    return kind.look(lease.id(), leases.clusterOf(lease), ticket, atMost, timeout, followsJoin);
   }
 
   private Duration remainingWait() {
@@ -341,12 +343,12 @@ final class Acquisition {
             Math.min(
                 Refusals.pauseMillis(failure, PAUSE_MILLIS, platform),
                 Math.max(0, remainingWait().toMillis()));
-        platform.after(pauseMillis, () -> await(lease, before));
+        platform.after(pauseMillis, () -> await(lease, before, false));
       } else {
         queueAgainOrFail(lease, failure);
       }
     } else {
-      proceed(lease, now);
+      proceed(lease, now, false);
     }
   }
 
@@ -375,7 +377,7 @@ final class Acquisition {
     var unused =
         leases
             .renewals()
-            .start(look(lease, ticket, Duration.ZERO, LockRequests.SPARE))
+            .start(look(lease, ticket, Duration.ZERO, LockRequests.SPARE, false))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure instanceof LeaseLostException lost) {

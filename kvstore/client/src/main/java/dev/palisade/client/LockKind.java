@@ -33,8 +33,15 @@ interface LockKind {
    *
    * @param atMost the store may hold its answer back for this long, while the place waits
    * @param timeout the call ends after this long without an answer
+   * @param followsJoin whether any state since the answer to {@link #join} is new enough
    */
-  Request<Place> look(long lease, long cluster, long ticket, Duration atMost, Duration timeout);
+  Request<Place> look(
+      long lease,
+      long cluster,
+      long ticket,
+      Duration atMost,
+      Duration timeout,
+      boolean followsJoin);
 
   /** Runs the next look when it is worth a call, and at the latest after this long. */
   void beforeLook(Place place, long cluster, Duration atMost, Runnable look);

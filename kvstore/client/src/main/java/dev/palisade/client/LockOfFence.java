@@ -17,8 +17,13 @@ record LockOfFence(String lock, AcquireOptions options, SpareLeases spares) impl
 
   @Override
   public Request<Place> look(
-      long lease, long cluster, long ticket, Duration atMost, Duration timeout) {
-    return LockRequests.await(lock, ticket, atMost, timeout).of(cluster);
+      long lease,
+      long cluster,
+      long ticket,
+      Duration atMost,
+      Duration timeout,
+      boolean followsJoin) {
+    return LockRequests.await(lock, ticket, atMost, timeout, followsJoin).of(cluster);
   }
 
   @Override

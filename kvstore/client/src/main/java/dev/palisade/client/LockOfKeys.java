@@ -59,7 +59,12 @@ record LockOfKeys(String lock, AcquireOptions options, Deletions deletions) impl
 
   @Override
   public Request<Place> look(
-      long lease, long cluster, long ticket, Duration atMost, Duration timeout) {
+      long lease,
+      long cluster,
+      long ticket,
+      Duration atMost,
+      Duration timeout,
+      boolean followsJoin) {
     TxnRequest.Builder txn =
         reading(ticket - 1)
             .addCompares(KeyProofs.proofOf(tokenOf(lease, cluster, ticket)))

@@ -75,11 +75,12 @@ final class LockRequests {
    * @param timeout the call ends after this long without an answer
    */
   static Request<LockKind.Place> await(
-      String lock, long ticket, Duration atMost, Duration timeout) {
+      String lock, long ticket, Duration atMost, Duration timeout, boolean followsAcquire) {
     AwaitRequest await =
         AwaitRequest.newBuilder()
             .setLock(lock)
             .setTicket(ticket)
+            .setFollowsAcquire(followsAcquire)
             .setAtMostMillis((int) atMost.toMillis())
             .build();
     return new Request<>(

@@ -51,9 +51,29 @@ public abstract class Reading extends InFlight implements PendingRead {
     return denied == null ? null : WireErrors.of(denied);
   }
 
-  /** Asks the leader. */
+  /** Whether a leader should first see if its own state {@link #suffices}. */
+  protected boolean triesOwnState() {
+    return false;
+  }
+
+  /**
+   * Whether the state is new enough for the caller, although no majority has confirmed it. Runs on
+   * the applying thread.
+   */
+  protected boolean suffices() {
+    return false;
+  }
+
   @Override
   protected void start(List<PendingProposal<Outcome>> proposals) {
+    if (triesOwnState() && routing.leadership().isHere()) {
+      startLocally();
+    } else {
+      askLeader();
+    }
+  }
+
+  private void askLeader() {
     hasAskedLeader = true;
     if (acceptsFollower && !routing.leadership().isHere()) {
       waitOutsidePipeline(); // The wait for another node is no work of this replica.
@@ -78,6 +98,10 @@ public abstract class Reading extends InFlight implements PendingRead {
 
   @Override
   public final void ready() {
+    if (!hasAskedLeader && triesOwnState() && !suffices()) {
+      askLeader();
+      return;
+    }
     leavePipeline();
     Error denial = denial();
     if (denial == null) {

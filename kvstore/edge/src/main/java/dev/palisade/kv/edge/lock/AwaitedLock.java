@@ -31,6 +31,17 @@ public final class AwaitedLock extends LockWaiter {
   }
 
   @Override
+  protected boolean triesOwnState() {
+    return request.getFollowsAcquire();
+  }
+
+  /** A state without the place may be older than the caller's request for it. */
+  @Override
+  protected boolean suffices() {
+    return state().ownership().place(lock(), ticket()) != null;
+  }
+
+  @Override
   boolean hasNews(Ownership state) {
     Place place = state.place(lock(), ticket());
     return place == null || place.isHeld();
