@@ -102,8 +102,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   private final CallLinks calls = new CallLinks(peers::get);
 
-  /** The nodes with links. Guarded by this. */
-  private Set<NodeId> wanted;
+  /** The nodes with links. Replaced as a whole, with this lock held. */
+  private volatile Set<NodeId> wanted;
 
   /** Their addresses, as of the last {@link #reach}. Guarded by this. */
   private Map<NodeId, InetSocketAddress> logged;
@@ -417,8 +417,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return peer != null && peer.isEarly();
   }
 
-  /** Whether a node is in the newest configuration that this one knows. */
-  synchronized boolean isWanted(NodeId node) {
+  /**
+   * Whether a node is in the newest configuration that this one knows. It takes no lock, because
+   * {@link InboundStreams} asks with its own lock held, and {@link #awaitedPeers} takes both.
+   */
+  boolean isWanted(NodeId node) {
     return wanted.contains(node);
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -137,6 +138,20 @@ class ReachTest {
       first.close();
 
       await("the wait ends", () -> transport.awaitedPeers().isEmpty());
+    }
+  }
+
+  /** That lock's holder may be about to ask the streams which peers have dialled. */
+  @Test
+  void aStreamIsGreetedWithoutTheLockOfTheTransport() throws Exception {
+    try (GrpcTransport transport = transport(Map.of(PEER, first.address()))) {
+      InboundStreams streams = new InboundStreams(transport::isWanted);
+      synchronized (transport) {
+        CompletableFuture.runAsync(
+                () -> streams.greeted(PEER, () -> {}), Thread.ofPlatform().daemon()::start)
+            .get(30, TimeUnit.SECONDS);
+        assertThat(streams.isOpenOf(PEER)).isTrue();
+      }
     }
   }
 
