@@ -237,14 +237,18 @@ public final class EtcdFlags {
               toggle("v"),
               toggle("vv")));
 
+  /** As in etcd, these matter only to a member with an empty folder. */
+  static final Row DISCOVERY =
+      row(
+          "there is no discovery; list the members in `initial-cluster` instead. A member whose folder has data ignores the flag",
+          flag("discovery"),
+          flag("discovery-srv"),
+          flag("discovery-endpoints"),
+          flag("discovery-token"));
+
   public static final List<Row> REFUSED =
       List.of(
-          row(
-              "there is no discovery; list the members in `initial-cluster` instead",
-              flag("discovery"),
-              flag("discovery-srv"),
-              flag("discovery-endpoints"),
-              flag("discovery-token")),
+          DISCOVERY,
           row(
               "there is no v2 API; remove the flag if no client needs it",
               flag("experimental-enable-v2v3")),

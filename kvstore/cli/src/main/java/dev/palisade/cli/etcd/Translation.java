@@ -1,10 +1,12 @@
 package dev.palisade.cli.etcd;
 
+import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.PeerListeners;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.memory.ProcessMemory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,7 +41,7 @@ public final class Translation {
     }
     findings().check(this::warnOfV2);
     advertised = AdvertisedUrls.of(given, listedUrls(), OwnAddresses::ofDefaultRoute);
-    FlagValue data = given.get("data-dir", name() + ".etcd");
+    FlagValue data = data();
     settings.set(ConfigKey.DATA, folder.resolve(data.text()), data);
     List<String> clients = clientPorts();
     List<String> peers = findings().attempt(this::peerPorts).orElse(List.of());
@@ -153,12 +155,27 @@ public final class Translation {
                         .formatted(flag.source())));
   }
 
-  private void refuse(EtcdFlags.Row row, EtcdFlag flag) {
+  private FlagValue data() {
+    return given.get("data-dir", name() + ".etcd");
+  }
+
+  private boolean hasData() throws IOException {
+    EtcdFolder own = new EtcdFolder(folder.resolve(data().text()), walFolder());
+    return own.node().hasNode() || own.hasData();
+  }
+
+  private void refuse(EtcdFlags.Row row, EtcdFlag flag) throws IOException {
     FlagValue value = given.get(flag.name(), row.harmless());
     String text = flag.isSwitch() ? Boolean.toString(value.isTrue()) : value.text();
-    if (!text.equals(row.harmless())) {
+    if (text.equals(row.harmless())) {
+      return;
+    }
+    if (!row.equals(EtcdFlags.DISCOVERY) || !hasData()) {
       throw value.refused(row.plainText());
     }
+    settings.warn(
+        "ignoring %s: the data folder names the members; with an empty one, give initial-cluster instead"
+            .formatted(value.source()));
   }
 
   /** Sets the addresses for clients and probes; returns all on which the node listens. */

@@ -143,6 +143,22 @@ class TranslationTest {
     assertThat(flags.initialCluster().initialCluster()).isEqualTo("default=http://localhost:2380");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"member/snap/db", "log/segment"})
+  void discoveryIsIgnoredBesideData(String file) throws IOException {
+    String line = "--discovery=https://discovery.example/a --data-dir=d";
+    Files.createDirectories(folder.resolve("d"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> settingsOf(line))
+        .withMessageContaining("there is no discovery");
+
+    Files.createDirectories(folder.resolve("d").resolve(file).getParent());
+    Files.writeString(folder.resolve("d").resolve(file), "data");
+
+    assertThat(settingsOf(line)).contains("data=" + folder.resolve("d"));
+    assertThat(translate(line).warnings()).singleElement().asString().contains("--discovery");
+  }
+
   @Test
   void onlyATrueFlagForcesANewCluster() throws IOException {
     assertThat(translate("--force-new-cluster").initialCluster().forcesNew()).isTrue();
