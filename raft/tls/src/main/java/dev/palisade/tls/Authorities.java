@@ -4,7 +4,9 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,20 @@ record Authorities(X509ExtendedTrustManager jdk, boolean acceptsAsEtcd) {
 
   List<X509Certificate> trusted() {
     return Arrays.asList(jdk.getAcceptedIssuers());
+  }
+
+  /** The name of one of these CAs that is one of the others, or directly above or below one. */
+  Optional<String> sharedWith(Authorities others) {
+    return trusted().stream()
+        .filter(own -> others.trusted().stream().anyMatch(other -> areRelated(own, other)))
+        .map(own -> own.getSubjectX500Principal().getName())
+        .min(Comparator.naturalOrder());
+  }
+
+  private static boolean areRelated(X509Certificate one, X509Certificate other) {
+    return one.getPublicKey().equals(other.getPublicKey())
+        || CertificatePath.hasIssued(one, other)
+        || CertificatePath.hasIssued(other, one);
   }
 
   void checkClient(X509Certificate[] shown, String type) throws CertificateException {

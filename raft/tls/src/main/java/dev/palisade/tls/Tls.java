@@ -191,6 +191,21 @@ public final class Tls implements AutoCloseable {
     };
   }
 
+  /**
+   * A CA whose clients get through the handshake of this port for peers; empty if there is none.
+   *
+   * @param clients of the same node
+   */
+  public Optional<String> authoritySharedWith(Tls clients) {
+    if (namesPeersByUri()
+        || rules.peerIdentity() == TlsRules.PeerIdentity.NONE
+        || !rules.peers().equals(TlsRules.Allowed.ALL)
+        || clients.files.authorities() == null) {
+      return Optional.empty();
+    }
+    return current.authorities().sharedWith(clients.current.authorities());
+  }
+
   /** Whether the certificate of a peer has its id. */
   public boolean namesPeersByUri() {
     return rules.peerIdentity() == TlsRules.PeerIdentity.URI;

@@ -2,6 +2,7 @@ package dev.palisade.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.palisade.tls.TlsRules.Allowed;
 import dev.palisade.tls.TlsRules.PeerIdentity;
@@ -59,6 +60,26 @@ class FilesByPathTest {
                 Handshake.run(
                     Tls.open(client).toServers(), open(node, ONLY_12).acceptingClients(7)))
         .isInstanceOf(SSLException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HOST, '', true", "CA, '', true", "HOST, a.db.example, false", "URI, '', false"})
+  void aPortForPeersTellsWhetherItTakesClients(
+      PeerIdentity identity, String allowedHost, boolean takesClients, @TempDir Path other)
+      throws IOException {
+    Allowed peers =
+        new Allowed(List.of(), allowedHost.isEmpty() ? List.of() : List.of(allowedHost));
+    Tls port = open(node, new TlsRules(Protocols.NEWEST, identity, peers, Allowed.ALL));
+    CertificateFolder ofClients = new CertificateFolder(other.resolve("ca"), Duration.ofDays(1));
+    ofClients.create(7);
+
+    assertThat(port.authoritySharedWith(Tls.open(node)).isPresent()).isEqualTo(takesClients);
+    assertThat(port.authoritySharedWith(Tls.open(ofClients.issueNode(1, HOSTS)))).isEmpty();
+    assertThat(
+            catchThrowable(
+                    () -> Handshake.run(Tls.open(client).toServers(), port.acceptingNodes(7)))
+                == null)
+        .isEqualTo(takesClients);
   }
 
   @Test

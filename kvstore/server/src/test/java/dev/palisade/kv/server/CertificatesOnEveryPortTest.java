@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.CertificateWatch;
 import dev.palisade.kv.server.service.NodeStorage;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.AccessGrpc;
@@ -192,6 +194,32 @@ class CertificatesOnEveryPortTest {
         .hasMessageContaining("--insecure=true");
 
     Exposure.check(config(Map.of()));
+  }
+
+  @Test
+  void aNodeWarnsOnceIfItsPortForPeersTakesClients() throws IOException {
+    String files = certificates.issueNode(1, HOSTS).toString();
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    Logger logger = (Logger) LoggerFactory.getLogger("palisade.node");
+    logger.addAppender(logged);
+    try {
+      for (String identity : List.of("uri", "host")) {
+        NodeTls tls = NodeTls.open(config(Map.of("tls", files, "peer-identity", identity)));
+        CertificateWatch watch = new CertificateWatch(tls, () -> true, _ -> {});
+        watch.look();
+        watch.look();
+      }
+    } finally {
+      logger.detachAppender(logged);
+    }
+
+    assertThat(logged.list)
+        .filteredOn(each -> each.getThreadName().equals(Thread.currentThread().getName()))
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .startsWith("a client could pass as a peer");
   }
 
   @Test

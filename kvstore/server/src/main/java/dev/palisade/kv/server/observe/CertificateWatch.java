@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node from being ready while it cannot serve with its certificate, and warns if only some
- * callers would refuse it. One caller at a time.
+ * callers would refuse it, or if a client's would pass as a peer's. One caller at a time.
  */
 public final class CertificateWatch {
   public static final Job JOB =
@@ -30,6 +30,7 @@ public final class CertificateWatch {
   private final BooleanSupplier hasPeers;
   private final Consumer<HealthCheck> checked;
   private @Nullable HealthCheck logged;
+  private Optional<String> sharedAuthority = Optional.empty();
 
   public CertificateWatch(NodeTls tls, BooleanSupplier hasPeers, Consumer<HealthCheck> checked) {
     this.tls = tls;
@@ -38,6 +39,7 @@ public final class CertificateWatch {
   }
 
   public void look() {
+    warnOfClientsAsPeers();
     Instant now = Instant.now();
     Optional<String> blocking = first(each -> each.blockingProblem(now, hasPeers.getAsBoolean()));
     Optional<String> problem = blocking.or(() -> first(each -> each.problem(now)));
@@ -56,6 +58,17 @@ public final class CertificateWatch {
     } else if (problem.isPresent()) {
       LOG.warn("some callers would refuse this node's certificate: {}", problem.get());
     }
+  }
+
+  private void warnOfClientsAsPeers() {
+    Optional<String> shared =
+        tls.peers() instanceof Tls peers && tls.clients() instanceof Tls clients
+            ? peers.authoritySharedWith(clients)
+            : Optional.empty();
+    if (shared.isPresent() && !shared.equals(sharedAuthority)) {
+      LOG.warn("a client could pass as a peer, because the ports of both trust {}", shared.get());
+    }
+    sharedAuthority = shared;
   }
 
   private Optional<String> first(Function<Tls, Optional<String>> problem) {
