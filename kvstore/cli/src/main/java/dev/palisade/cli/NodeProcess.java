@@ -7,16 +7,21 @@ import dev.palisade.kv.server.memory.ProcessMemory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sun.misc.Signal;
+import sun.misc.SignalHandler;
 
 /**
  * This process as the host of one node: its memory, its log, its signals and its service manager.
  */
 final class NodeProcess {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
+  private static final long LONGEST_STOP_SECONDS = 60;
+  private static final int SIGNALLED = 128;
 
   private final ProcessMemory memory = ProcessMemory.ofThisJvm();
   private final ServiceNotice service;
@@ -58,7 +63,30 @@ final class NodeProcess {
                 },
                 "stop"));
     node.start();
+    if (config.failures().stopWaitSeconds() > 0) {
+      delayTheStop(node);
+    }
     return node;
+  }
+
+  /** The node waits before the JVM begins to exit, whose other hooks would close its logs. */
+  private static void delayTheStop(NodeSupervisor node) {
+    CompletableFuture<SignalHandler> usual = new CompletableFuture<>();
+    usual.complete(
+        Signal.handle(
+            new Signal("TERM"),
+            signal -> {
+              try {
+                node.awaitBeingSpared();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              } finally {
+                // Whoever allows the long wait would kill a stop that hangs only after all of it.
+                CompletableFuture.delayedExecutor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)
+                    .execute(() -> Runtime.getRuntime().halt(SIGNALLED + signal.getNumber()));
+                usual.join().handle(signal);
+              }
+            }));
   }
 
   /** Tools that renew certificates send SIGHUP, at which a JVM would exit. */

@@ -27,6 +27,7 @@ import dev.palisade.raft.log.LoggedMembership;
 import dev.palisade.raft.replica.ForeignLogException;
 import dev.palisade.raft.replica.NewerFeatureLevelException;
 import dev.palisade.raft.replica.roster.IdHasRunException;
+import dev.palisade.raft.runtime.RaftNode;
 import dev.palisade.raft.runtime.ReadOnlyDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -209,6 +210,15 @@ public final class NodeSupervisor {
   /** Whether its etcd port no longer holds clients back after the start. */
   public synchronized boolean servesEtcdClients() {
     return running != null && running.server().servesEtcdClients();
+  }
+
+  /** Serves on until the cluster can spare this node, at most for {@code stop-wait-seconds}. */
+  public void awaitBeingSpared() throws InterruptedException {
+    StopWait.await(this::replica, config.failures().stopWaitSeconds());
+  }
+
+  private synchronized Optional<RaftNode<?>> replica() {
+    return Optional.ofNullable(running).map(each -> each.server().node());
   }
 
   /** Stops the node cleanly. */

@@ -5,6 +5,8 @@ import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.EventCounts;
+import dev.palisade.kv.admin.Health;
+import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.backup.rollback.RollbackCheck;
@@ -618,6 +620,7 @@ public final class PalisadeServer implements AutoCloseable {
         () -> {
           var readings = figures.readings();
           port.says(readings);
+          node.monitor().ready(Health.ready(readings).stream().allMatch(HealthCheck::passed));
           diagnostics.figures().add(WireFigures.of(readings));
         });
     repeatAndHeed(jobs, SUSPICIONS, () -> leadership.suspected(node.monitor().health().mayLag()));

@@ -85,6 +85,7 @@ public final class Detectors {
   private long dueNanos;
   private long version;
   private int failedCanaries;
+  private Report.Standing standing = Report.Standing.NOT_READY;
 
   /** Until then, late messages are the fault of this process. */
   private long ownFaultUntilNanos;
@@ -163,6 +164,11 @@ public final class Detectors {
   /** This many of this node's last canaries in a row got no answer. */
   public void canariesFailed(int inARow) {
     failedCanaries = inARow;
+  }
+
+  /** Sets the standing that the next reports have. */
+  public void stands(Report.Standing now) {
+    standing = now;
   }
 
   /**
@@ -283,7 +289,8 @@ public final class Detectors {
             lateness.permille(),
             queue.next(sample.queued()),
             failedCanaries,
-            lateness.waitMicros());
+            lateness.waitMicros(),
+            standing);
     return new Report(self, ++version, vitals, seen);
   }
 }

@@ -26,6 +26,7 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
    * @param failedCanaries how many of its last canaries in a row got no answer
    * @param waitMicros how long a thread that wakes must often wait for a processor; 0 on a machine
    *     that has one free
+   * @param standing whether another voter may rely on it, and stop
    */
   public record Vitals(
       boolean leads,
@@ -35,7 +36,30 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
       int latePermille,
       Queue queue,
       int failedCanaries,
-      long waitMicros) {
+      long waitMicros,
+      Standing standing) {
+    /** Those of a node that is ready. */
+    public Vitals(
+        boolean leads,
+        Duration disk,
+        Duration apply,
+        Duration commit,
+        int latePermille,
+        Queue queue,
+        int failedCanaries,
+        long waitMicros) {
+      this(
+          leads,
+          disk,
+          apply,
+          commit,
+          latePermille,
+          queue,
+          failedCanaries,
+          waitMicros,
+          Standing.READY);
+    }
+
     /** Those of a node that waits for no processor. */
     public Vitals(
         boolean leads,
@@ -51,6 +75,15 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
     /** A follower that had nothing to do. */
     public static final Vitals IDLE =
         new Vitals(false, Duration.NONE, Duration.NONE, Duration.NONE, 0, Queue.EMPTY, 0);
+  }
+
+  /** Whether a node serves, and will go on. Frames contain the codes: never reorder. */
+  public enum Standing {
+    /** Also a node whose release reports no standing. */
+    READY,
+    NOT_READY,
+    /** It was asked to stop. */
+    LEAVING
   }
 
   /**

@@ -96,7 +96,8 @@ final class BeatCodec {
             .setQueueEntries(vitals.queue().entries())
             .setQueueRisingWindows(vitals.queue().risingWindows())
             .setFailedCanaries(vitals.failedCanaries())
-            .setWaitMicros(vitals.waitMicros());
+            .setWaitMicros(vitals.waitMicros())
+            .setStanding(vitals.standing().ordinal());
     for (Report.Link link : report.links()) {
       wire.addLinks(
           LinkReport.newBuilder()
@@ -145,8 +146,15 @@ final class BeatCodec {
             wire.getLatePermille(),
             new Report.Queue(wire.getQueueEntries(), wire.getQueueRisingWindows()),
             wire.getFailedCanaries(),
-            wire.getWaitMicros()),
+            wire.getWaitMicros(),
+            standing(wire.getStanding())),
         links);
+  }
+
+  /** Nobody should rely on a node whose standing only a later release knows. */
+  private static Report.Standing standing(int code) {
+    Report.Standing[] all = Report.Standing.values();
+    return code >= 0 && code < all.length ? all[code] : Report.Standing.NOT_READY;
   }
 
   private static Report.Requests requests(LinkReport link) {

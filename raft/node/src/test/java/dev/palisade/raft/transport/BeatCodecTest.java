@@ -36,7 +36,15 @@ class BeatCodecTest {
             N1,
             77,
             new Report.Vitals(
-                true, disk, Report.Duration.NONE, disk, 31, new Report.Queue(90, 2), 3, 4_100),
+                true,
+                disk,
+                Report.Duration.NONE,
+                disk,
+                31,
+                new Report.Queue(90, 2),
+                3,
+                4_100,
+                Report.Standing.LEAVING),
             List.of(link));
     Beat beat =
         new Beat(

@@ -129,6 +129,10 @@ public enum ConfigKey {
       Group.MEMBERSHIP,
       flag(false),
       "true lets a node that starts empty take the place of the silent member with its name and address; a new cluster then needs all founders, and a backup-to without an archive; give all nodes the same"),
+  STOP_WAIT_SECONDS(
+      Group.MEMBERSHIP,
+      number(0, Integer.MAX_VALUE).byDefault(0),
+      "after SIGTERM, a voter that the majority needs keeps serving for up to this long, unless all voters that run are stopping; 0 stops at once"),
   EVICT_AFTER_SECONDS(
       Group.MEMBERSHIP,
       number(0, 86_400).byDefault(0),

@@ -11,13 +11,15 @@ import java.util.List;
  * @param fenceCommand what stops an evicted node; empty for none
  * @param compareEveryNanos the time between two comparisons of the members' states; {@link
  *     Long#MAX_VALUE} for never
+ * @param stopWaitSeconds see {@link ConfigKey#STOP_WAIT_SECONDS}
  */
 public record FailureSettings(
     DetectorSettings detectors,
     long canarySeconds,
     long evictAfterSeconds,
     List<String> fenceCommand,
-    long compareEveryNanos) {
+    long compareEveryNanos,
+    long stopWaitSeconds) {
 
   static FailureSettings read(GivenSettings given) {
     String command = given.get(ConfigKey.FENCE_COMMAND).value().strip();
@@ -30,6 +32,7 @@ public record FailureSettings(
         given.number(ConfigKey.CANARY_SECONDS),
         given.number(ConfigKey.EVICT_AFTER_SECONDS),
         command.isEmpty() ? List.of() : List.of(command.split(" +")),
-        compareSeconds == 0 ? Long.MAX_VALUE : compareSeconds * 1_000_000_000);
+        compareSeconds == 0 ? Long.MAX_VALUE : compareSeconds * 1_000_000_000,
+        given.number(ConfigKey.STOP_WAIT_SECONDS));
   }
 }

@@ -12,6 +12,7 @@ import dev.palisade.raft.detect.Detectors;
 import dev.palisade.raft.detect.Detectors.Tick;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.detect.Moment;
+import dev.palisade.raft.detect.Report.Standing;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.health.WaitingBeats.Arrival;
 import dev.palisade.raft.replica.spi.ReplicaListener;
@@ -40,6 +41,8 @@ public final class HealthMonitor {
   private final AtomicInteger failedCanaries = new AtomicInteger();
   private volatile Health health;
   private volatile long nextNanos;
+  private volatile boolean isReady;
+  private volatile boolean isLeaving;
 
   // The time of the applier's long steps, at the last turn and at the last canary.
   private long longStepsAtTurn;
@@ -78,6 +81,21 @@ public final class HealthMonitor {
     if (replica.membership().isMember(from)) {
       arrivals.add(new Arrival(from, beat, now()));
     }
+  }
+
+  /** Sets whether this node passes its checks of readiness. The peers learn it. */
+  public void ready(boolean now) {
+    isReady = now;
+  }
+
+  /** What {@link #ready} has set last. */
+  public boolean isReady() {
+    return isReady;
+  }
+
+  /** Tells the peers that this node was asked to stop; see {@link Departure}. */
+  public void leaving() {
+    isLeaving = true;
   }
 
   /** A check of this node through the path of its clients got an answer, whatever it was. */
@@ -139,6 +157,7 @@ public final class HealthMonitor {
     List<NodeId> members = membership.members().stream().sorted().toList();
     detectors.allProbe(membership.featureLevel() >= FeatureLevel.ANY_NODE);
     detectors.canariesFailed(failedCanaries.get());
+    detectors.stands(isLeaving ? Standing.LEAVING : isReady ? Standing.READY : Standing.NOT_READY);
     if (longStepNanos() != longStepsAtTurn) {
       longStepsAtTurn = longStepNanos();
       replica.work().appliedPiece(now.nanos());
