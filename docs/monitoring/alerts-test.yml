@@ -26,6 +26,27 @@ tests:
               summary: "n1 knows no leader"
               description: "If all nodes say so, the cluster serves no clients: start enough nodes for a majority. If only this one does, it cannot reach the others."
 
+  - name: a member that is no target, and one that only a single node misses
+    interval: 15s
+    input_series:
+      - series: 'palisade_peer_phi{job="palisade",instance="n1",peer="n3"}'
+        values: '0x4 100x20'
+      - series: 'palisade_peer_phi{job="palisade",instance="n2",peer="n3"}'
+        values: '0x4 100x20'
+      - series: 'palisade_peer_phi{job="palisade",instance="n1",peer="n4"}'
+        values: '100x24'
+      - series: 'palisade_peer_phi{job="palisade",instance="n2",peer="n4"}'
+        values: '0x24'
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: []
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname, peer)
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="PalisadeMemberMissing",peer="n3"}'
+            value: 1
+
   - name: a limit and a quota that are nearly reached
     interval: 15s
     input_series:

@@ -12,6 +12,16 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           description: "Look at the node's process and its log. A cluster of three serves clients without one node, but not without two."
 
+      - alert: PalisadeMemberMissing
+        # A pod without a machine is no target, so only the other members miss it.
+        expr: min by (job, peer) (palisade_peer_phi) >= 8
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "no node of {{ $labels.job }} hears the member {{ $labels.peer }}"
+          description: "'palisade member list' names it. Start it, or remove it if it is gone for good."
+
       - alert: PalisadeNoLeader
         expr: palisade_raft_has_leader == 0
         for: 30s
