@@ -2,6 +2,21 @@
 image: palisade:0.5.0-SNAPSHOT
 imagePullSecrets: []
 
+# For the condition of a chart that depends on this one.
+enabled: true
+
+# Objects are called NAME: fullnameOverride, else RELEASE-nameOverride, else RELEASE.
+# Never change these after the install: another name means other, empty claims.
+nameOverride: ""
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+# Of all objects. The pods get these labels too.
+commonLabels: {}
+commonAnnotations: {}
+podLabels: {}
+podAnnotations: {}
+
 # To change this number, also add or remove the members.
 replicas: 3
 
@@ -16,15 +31,44 @@ resources:
   limits: {memory: 1Gi}
 nodeSelector: {}
 tolerations: []
+affinity: {}
+# Empty to spread the pods over machines, and over zones if possible.
+topologySpreadConstraints: []
+priorityClassName: ""
+
+serviceAccount:
+  create: false
+  # Empty for NAME if the chart creates the account, and otherwise for the default one.
+  name: ""
+  annotations: {}
+
+# These add to what the level 'restricted' demands. Where the platform assigns the ids, as
+# OpenShift does, set each of the three to null.
+podSecurityContext:
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+containerSecurityContext: {}
+
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Refuses an upgrade that would restart a pod which the majority needs.
+checkUpgrades: true
+# A deleted pod serves on while the majority needs it, until a minute before this time ends.
+terminationGracePeriodSeconds: 86400
 
 # Further settings of the nodes, such as keep-seconds: 3600.
 settings: {}
 
 tls:
-  # chart, cert-manager or secrets.
+  # chart, existing, cert-manager or secrets.
   source: chart
-  # Each gets a certificate with its common name, in the secret RELEASE-client-NAME.
+  # Each gets a certificate with its common name, in the secret NAME-client-CLIENT.
   clients: [app]
+  # Further names or addresses at which clients call the nodes.
+  extraHosts: []
   # How long the chart's own certificates last.
   days: 3650
   # With the source 'secrets': two secrets with tls.crt, tls.key and ca.crt, of different CAs.

@@ -1,42 +1,70 @@
-{{- if eq .Values.tls.source "chart" }}
+{{- if has .Values.tls.source (list "chart" "existing") }}
+{{- $base := include "palisade.name" . }}
+{{- /* A cluster answers even without items. 'helm template' and Argo CD ask none. */}}
+{{- $seesCluster := lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}
+{{- $standardHosts := "cluster.local" }}
+{{- $chosenHosts := prepend (default list .Values.tls.extraHosts) (.Values.clusterDomain | default $standardHosts) | join "," }}
 {{- range $authority, $holders := include "palisade.certificates" . | fromYaml }}
-{{- $caName := printf "%s-%s" $.Release.Name $authority }}
-{{- $kept := (lookup "v1" "Secret" $.Release.Namespace $caName).data }}
+{{- $caName := printf "%s-%s" $base $authority }}
+{{- $kept := lookup "v1" "Secret" $.Release.Namespace $caName }}
+
+{{- if and (eq $.Values.tls.source "existing") (not $kept) }}
+{{- if $seesCluster }}
+{{- fail (printf "tls.source is existing, but the secret %s is missing; put it back, or set tls.source=chart for a new store" $caName) }}
+{{- end }}
+{{- /* Argo CD passes the cluster's kinds. It neither applies nor prunes these; kubectl would apply them. */}}
+{{- if $.Capabilities.APIVersions.Has "v1/Secret" }}
+{{- range append (keys $holders | sortAlpha) $authority }}
+---
+apiVersion: v1
+kind: Secret
+type: "only for Argo CD; with this tool, set tls.source=secrets"
+{{ include "palisade.metadata" (dict "of" $ "name" (printf "%s-%s" $base .) "annotations" (dict "argocd.argoproj.io/hook" "Skip" "helm.sh/resource-policy" "keep")) }}
+{{- end }}
+{{- end }}
+
+{{- else }}
 {{- $ca := "" }}
 {{- if $kept }}
-{{- $ca = buildCustomCert (get $kept "tls.crt") (get $kept "tls.key") }}
+{{- $ca = buildCustomCert (get $kept.data "tls.crt") (get $kept.data "tls.key") }}
 {{- else }}
 {{- $ca = genCA $caName (int (mul 2 (max 3650 $.Values.tls.days))) }}
+{{- end }}
+{{- $type := "kubernetes.io/tls" }}
+{{- $annotations := dict }}
+{{- if not $seesCluster }}
+{{- /* The API server refuses to change a secret's type, and quotes it. So this replaces no secret. */}}
+{{- $type = printf "rendered anew (%s); to keep the secret, set tls.source=existing" (sha256sum $ca.Cert | trunc 8) }}
+{{- $annotations = dict "argocd.argoproj.io/sync-options" "Prune=false" }}
 {{- end }}
 ---
 apiVersion: v1
 kind: Secret
-type: kubernetes.io/tls
-metadata:
-  name: {{ $caName }}
-  labels: {{ include "palisade.labels" $ }}
-  # Like the volumes, a CA outlives its release.
-  annotations: {helm.sh/resource-policy: keep}
+type: {{ $kept.type | default $type | quote }}
+# Like the volumes, a CA outlives its release.
+{{ include "palisade.metadata" (dict "of" $ "name" $caName "annotations" (merge (dict "helm.sh/resource-policy" "keep") $annotations)) }}
 data:
   tls.crt: {{ b64enc $ca.Cert }}
   tls.key: {{ b64enc $ca.Key }}
 {{- range $suffix, $holder := $holders }}
-{{- $name := printf "%s-%s" $.Release.Name $suffix }}
-{{- $data := (lookup "v1" "Secret" $.Release.Namespace $name).data }}
+{{- $name := printf "%s-%s" $base $suffix }}
+{{- $live := lookup "v1" "Secret" $.Release.Namespace $name }}
+{{- $data := $live.data | default dict }}
 {{- if and $data (not $kept) }}
 {{- fail (printf "the secret %s exists, but its CA %s is missing; put that back, or delete all secrets that it has signed" $name $caName) }}
-{{- else if not $data }}
-{{- $issued := genSignedCert $holder.name nil $holder.hosts (int $.Values.tls.days) $ca }}
-{{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key) }}
+{{- end }}
+{{- $isServer := eq $suffix "server" }}
+{{- if or (not $data) (and $isServer (ne $chosenHosts (dig "metadata" "annotations" "palisade-hosts" $standardHosts $live))) }}
+{{- $issued := genSignedCert $holder.name (default list $holder.addresses) $holder.hosts (int $.Values.tls.days) $ca }}
+{{- $data = merge (dict "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key)) $data (dict "ca.crt" (b64enc $ca.Cert)) }}
 {{- end }}
 ---
 apiVersion: v1
 kind: Secret
-type: kubernetes.io/tls
-metadata:
-  name: {{ $name }}
-  labels: {{ include "palisade.labels" $ }}
+type: {{ $live.type | default $type | quote }}
+{{ include "palisade.metadata" (dict "of" $ "name" $name "annotations" (merge (ternary (dict "palisade-hosts" $chosenHosts) dict $isServer) $annotations)) }}
 data: {{ toJson $data }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

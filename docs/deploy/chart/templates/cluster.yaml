@@ -1,8 +1,7 @@
+{{- $name := include "palisade.name" . }}
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{ include "palisade.labels" . }}
+{{ include "palisade.metadata" (dict "of" .) }}
 spec:
   # Gives each pod a name. Nodes must find each other before they are ready.
   clusterIP: None
@@ -15,9 +14,7 @@ spec:
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{ include "palisade.labels" . }}
+{{ include "palisade.metadata" (dict "of" .) }}
 spec:
   maxUnavailable: 1
   selector:
@@ -26,14 +23,21 @@ spec:
 # Only an empty node needs these to be current, so a change restarts no pod.
 apiVersion: v1
 kind: ConfigMap
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{ include "palisade.labels" . }}
+{{ include "palisade.metadata" (dict "of" .) }}
 data:
   PALISADE_RESTORE_FROM: {{ quote .Values.backup.restoreFrom }}
   PALISADE_ENDPOINTS: {{ include "palisade.endpoints" . }}
   PALISADE_MEMBERS: >-
     {{- range $i := until (int .Values.replicas) }}
-    {{- $host := printf "%s-%d.%s" $.Release.Name $i (include "palisade.domain" $) }}
-    {{ $.Release.Name }}-{{ $i }}={{ $host }}:7001,{{ $host }}:7002;
+    {{- $host := printf "%s-%d.%s" $name $i (include "palisade.domain" $) }}
+    {{ $name }}-{{ $i }}={{ $host }}:7001,{{ $host }}:7002;
     {{- end }}
+{{- with .Values.serviceAccount }}
+{{- if .create }}
+---
+apiVersion: v1
+kind: ServiceAccount
+{{ include "palisade.metadata" (dict "of" $ "name" .name "annotations" .annotations) }}
+automountServiceAccountToken: false
+{{- end }}
+{{- end }}

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -131,13 +132,26 @@ class DeployTest {
         .toList();
   }
 
+  /** Flux leaves links out, so the chart has copies. */
+  @Test
+  void theChartHasItsOwnCopiesOfTheAlertsAndTheDashboard() throws IOException {
+    for (String file : List.of("alerts.yml", "dashboard.json")) {
+      assertThat(DEPLOY.resolve("chart/files").resolve(file))
+          .as("copy docs/monitoring/%s to docs/deploy/chart/files", file)
+          .hasSameBinaryContentAs(DEPLOY.resolveSibling("monitoring").resolve(file));
+    }
+    try (Stream<Path> files = Files.walk(DEPLOY.resolve("chart"))) {
+      assertThat(files).noneMatch(Files::isSymbolicLink);
+    }
+  }
+
   @Test
   void everySettingExists() throws IOException {
     List<String> known =
         Arrays.stream(ConfigKey.values())
             .map(key -> "PALISADE_" + key.key().toUpperCase(Locale.ROOT).replace('-', '_'))
             .toList();
-    for (String file : List.of("kubernetes.yaml", "compose.yaml")) {
+    for (String file : List.of("kubernetes.yaml", "compose.yaml", "chart/templates/_pod.tpl")) {
       assertThat(VARIABLE.matcher(Files.readString(DEPLOY.resolve(file))).results())
           .extracting(MatchResult::group)
           .filteredOn(name -> !name.equals("PALISADE_ENDPOINTS")) // Of commands, not of the server.

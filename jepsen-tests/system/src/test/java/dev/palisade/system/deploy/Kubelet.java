@@ -32,6 +32,7 @@ final class Kubelet {
 
   private final Map<String, Pod> byName = new HashMap<>();
   private final Set<String> ready = new HashSet<>();
+  private final Set<String> withoutMachine = ConcurrentHashMap.newKeySet();
   private final Map<Path, String> written = new HashMap<>();
   private final List<Outcome> preStops = new CopyOnWriteArrayList<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -64,6 +65,11 @@ final class Kubelet {
     return running;
   }
 
+  /** New pods with these names stay pending. */
+  Set<String> withoutMachine() {
+    return withoutMachine;
+  }
+
   List<Outcome> preStops() {
     return preStops;
   }
@@ -89,17 +95,21 @@ final class Kubelet {
     Pod pod = byName.get(name);
     if (spec.path("metadata").has("deletionTimestamp")) {
       if (pod != null) {
-        if (pod.runs() && spec.findValue("preStop") != null) {
+        if (pod.runs() && !pod.isEnding() && spec.findValue("preStop") != null) {
           preStops.add(pod.preStop());
         }
-        pod.terminate();
+        if (!pod.ends()) {
+          return;
+        }
         byName.remove(name);
         ready.remove(name);
         running.remove(pod.hostname());
       }
       api.change("DELETE", path + "?gracePeriodSeconds=0", "");
     } else if (pod == null) {
-      schedule(name, spec);
+      if (!withoutMachine.contains(name)) {
+        schedule(name, spec);
+      }
     } else {
       pod.mountSecret();
       if (pod.runs() && !ready.contains(name) && pod.passesProbes()) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class Pod {
   private final Map<String, JsonNode> mountedSecrets = new TreeMap<>();
   private List<String> enter = List.of();
   private @Nullable Process process;
+  private @Nullable Instant graceEnds;
 
   /**
    * @param given the file of names and the claimed volume, by their paths in the container
@@ -184,13 +186,21 @@ final class Pod {
     return Outcome.of(inside(container.at("/lifecycle/preStop/exec/command")));
   }
 
-  /** Sends SIGTERM; the process must end within the pod's grace period. */
-  void terminate() throws InterruptedException {
-    if (process != null) {
-      process.destroy();
-      int grace = pod.at("/spec/terminationGracePeriodSeconds").asInt();
-      assertThat(process.waitFor(grace, TimeUnit.SECONDS)).as(hostname() + " ends").isTrue();
+  /** Sends SIGTERM once; whether the process has ended. It must within the pod's grace period. */
+  boolean ends() throws InterruptedException {
+    if (process == null) {
+      return true;
     }
+    if (graceEnds == null) {
+      graceEnds = Instant.now().plusSeconds(pod.at("/spec/terminationGracePeriodSeconds").asInt());
+      process.destroy();
+    }
+    assertThat(Instant.now()).as(hostname() + " ends").isBefore(graceEnds);
+    return process.waitFor(100, TimeUnit.MILLISECONDS);
+  }
+
+  boolean isEnding() {
+    return graceEnds != null;
   }
 
   void kill() throws InterruptedException {
