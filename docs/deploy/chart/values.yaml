@@ -43,7 +43,7 @@ serviceAccount:
   annotations: {}
 
 # These add to what the level 'restricted' demands. Where the platform assigns the ids, as
-# OpenShift does, set each of the three to null.
+# OpenShift does, set each of the three to "".
 podSecurityContext:
   runAsUser: 10001
   runAsGroup: 10001

@@ -1,8 +1,20 @@
-{{/* Refuses names that get no pods, or that other objects of the release have. */}}
+{{/* Refuses names that get no pods, that other objects of the release have, or that lose the data. */}}
 {{- define "palisade.checkNames" -}}
 {{- $name := include "palisade.name" . }}
 {{- if gt (len $name) 52 }}
 {{- fail (printf "the name %s has %d characters, and a StatefulSet gets pods only with at most 52; set a shorter fullnameOverride" $name (len $name)) }}
+{{- end }}
+{{- if contains "." $name }}
+{{- fail (printf "the name %s has a dot, which a service cannot have; set fullnameOverride" $name) }}
+{{- end }}
+
+{{- /* A StatefulSet says which chart of its release has made it; one of 0.4.0 does not. */}}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- $notes := default dict .metadata.annotations }}
+{{- $maker := get $notes "palisade-chart" | default (ternary "palisade" "" (eq .metadata.name $.Release.Name)) }}
+{{- if and (eq (get $notes "meta.helm.sh/release-name") $.Release.Name) (eq $maker (dir $.Template.BasePath)) (ne .metadata.name $name) }}
+{{- fail (printf "this store is called %s, and as %s it would start empty; set nameOverride and fullnameOverride as before, or delete its StatefulSet first" .metadata.name $name) }}
+{{- end }}
 {{- end }}
 
 {{- /* All charts of a release share this map. */}}
@@ -16,15 +28,15 @@
 {{- $_ := set .Release (print "palisade name " $name) true }}
 {{- $_ := set .Release (print "palisade selector " $selector) true }}
 
-{{- /* A chart from 'helm create' takes the release's name if that contains its own. */}}
-{{- if and (not .Values.fullnameOverride) (eq $name .Release.Name) }}
+{{- /* A chart from 'helm create' has a name that contains its own. Its values are not visible here. */}}
+{{- if ne (default "" .Values.fullnameOverride) .Release.Name }}
 {{- range $parent := splitList "/charts/" .Template.BasePath | initial }}
 {{- if and (contains $parent $name) (not (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name)) }}
 {{- /* An empty definition replaces none, so this is empty for a parent without that template. */}}
 {{- $ask := printf "{{ define %[1]q }}{{ end }}{{ include %[1]q . }}" (print $parent ".fullname") }}
 {{- $scope := dict "Chart" (dict "Name" $parent) "Values" (dict "global" $.Values.global) "Release" $.Release "Template" $.Template }}
 {{- if eq (tpl $ask $scope | trim) $name }}
-{{- fail (printf "the chart %s calls its objects %s too; set %s.fullnameOverride, for example to %s-store, or to %s if this store already has data" $parent $name $.Chart.Name $name $name) }}
+{{- fail (printf "the chart %s calls its objects %s too; set %s.fullnameOverride, for example to %s-store, or to %s if this store already has data under that name" $parent $name $.Chart.Name $name $.Release.Name) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -67,7 +67,7 @@ peers-ca:
   peers: {name: palisade peer, hosts: ["*.{{ $domain }}"]}
 ca:
   server: {name: palisade node, hosts: {{ uniq $hosts | toJson }}, addresses: {{ toJson $addresses }}}
-  {{- range concat .Values.tls.clients (ternary (list "prometheus") list .Values.monitoring.serviceMonitor) | uniq }}
+  {{- range concat (default list .Values.tls.clients) (ternary (list "prometheus") list .Values.monitoring.serviceMonitor) | uniq }}
   client-{{ . }}: {name: {{ quote . }}, hosts: []}
   {{- end }}
 {{- end }}

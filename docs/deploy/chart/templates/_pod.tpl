@@ -3,12 +3,20 @@
 {{- $name := include "palisade.name" . }}
 {{- $grace := .Values.terminationGracePeriodSeconds | default 86400 | int }}
 {{- $ids := ternary .Values.podSecurityContext (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) (hasKey .Values "podSecurityContext") }}
+{{- range $key, $value := $ids }}{{ if eq (toString $value) "" }}{{ $ids = omit $ids $key }}{{ end }}{{ end }}
 {{- $setsPeers := regexMatch "(^| )peer-" (keys (default dict .Values.settings) | join " ") }}
 {{- $peers := printf "%s-peers" $name }}
 {{- $server := printf "%s-server" $name }}
 {{- if eq .Values.tls.source "secrets" }}
 {{- $peers = required "tls.source=secrets needs tls.peerSecret" .Values.tls.peerSecret }}
 {{- $server = required "tls.source=secrets needs tls.serverSecret" .Values.tls.serverSecret }}
+{{- range list $peers $server }}
+{{- $live := lookup "v1" "Secret" $.Release.Namespace . }}
+{{- $isOwn := and (has . (list (print $name "-peers") (print $name "-server"))) (lookup "v1" "Secret" $.Release.Namespace (print $name "-peers-ca")) }}
+{{- if and $isOwn (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $live) $.Release.Name) (ne (dig "metadata" "annotations" "helm.sh/resource-policy" "" $live) "keep") }}
+{{- fail (printf "the chart has made the secret %s, and Helm would delete it with tls.source=secrets; set tls.source=existing, or name a copy" .) }}
+{{- end }}
+{{- end }}
 {{- $peersCa := dig "data" "ca.crt" $peers (lookup "v1" "Secret" .Release.Namespace $peers) }}
 {{- if eq $peersCa (dig "data" "ca.crt" $server (lookup "v1" "Secret" .Release.Namespace $server)) }}
 {{- fail "tls.peerSecret and tls.serverSecret have the same CA, so a client could pass as a peer; give the peers their own" }}

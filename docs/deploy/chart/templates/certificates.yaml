@@ -58,11 +58,26 @@ data:
 {{- $issued := genSignedCert $holder.name (default list $holder.addresses) $holder.hosts (int $.Values.tls.days) $ca }}
 {{- $data = merge (dict "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key)) $data (dict "ca.crt" (b64enc $ca.Cert)) }}
 {{- end }}
+{{- $own := deepCopy $annotations }}
+{{- if $isServer }}
+{{- $_ := set $own "palisade-hosts" $chosenHosts }}
+{{- end }}
+{{- if and $isServer (hasKey $data "ca.crl") }}
+{{- /* Revocations last as long as the CA. A rollback would undo those that a release contains. */}}
+{{- $_ := set $own "helm.sh/resource-policy" "keep" }}
+{{- $before := default dict $live.metadata.annotations }}
+{{- if or (not (hasKey $before "palisade-hosts")) (hasKey $before "palisade-renders-crl") }}
+{{- /* The chart of 0.4.0 has rendered this list, so Helm would delete it if it were left out. */}}
+{{- $_ := set $own "palisade-renders-crl" "true" }}
+{{- else }}
+{{- $data = omit $data "ca.crl" }}
+{{- end }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Secret
 type: {{ $live.type | default $type | quote }}
-{{ include "palisade.metadata" (dict "of" $ "name" $name "annotations" (merge (ternary (dict "palisade-hosts" $chosenHosts) dict $isServer) $annotations)) }}
+{{ include "palisade.metadata" (dict "of" $ "name" $name "annotations" $own) }}
 data: {{ toJson $data }}
 {{- end }}
 {{- end }}

@@ -6,7 +6,7 @@
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
-{{ include "palisade.metadata" (dict "of" . "annotations" (dict "checksum/pods" $checksum)) }}
+{{ include "palisade.metadata" (dict "of" . "annotations" (dict "checksum/pods" $checksum "palisade-chart" (dir .Template.BasePath))) }}
 spec:
   serviceName: {{ include "palisade.name" . | quote }}
   replicas: {{ .Values.replicas }}

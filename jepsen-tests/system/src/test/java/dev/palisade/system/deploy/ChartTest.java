@@ -45,10 +45,13 @@ class ChartTest {
           replica=5 | replica
           tls.source=secrets,tls.peerSecret=a,tls.serverSecret=a | a client could pass as a peer
           fullnameOverride=a2345678901234567890123456789012345678901234567890123 | at most 52; set a shorter fullnameOverride
+          podSecurityContext.runAsUser=abc | runAsUser
+          tls.extraHosts={a:7002} | extraHosts
+          tls=null | tls
           terminationGracePeriodSeconds=5 | terminationGracePeriodSeconds
           """)
   void aWrongValueIsNamed(String values, String reason) throws Exception {
-    Outcome refused = shell(QUICK + "--set " + values);
+    Outcome refused = shell(QUICK + "--set '" + values + "'");
 
     assertThat(refused.exitCode()).isNotZero();
     assertThat(refused.text()).contains(reason);
@@ -98,7 +101,7 @@ class ChartTest {
         topologySpreadConstraints: [{topologyKey: rack}]
         priorityClassName: high
         serviceAccount: {name: backups}
-        podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}
+        podSecurityContext: {runAsUser: "", runAsGroup: "", fsGroup: null}
         containerSecurityContext: {readOnlyRootFilesystem: false}
         extraEnv: [{name: TZ, value: UTC}]
         extraVolumes: [{name: more, emptyDir: {}}]
@@ -181,6 +184,9 @@ class ChartTest {
         .map(ChartTest::name)
         .contains("Service shop", "Service kv")
         .doesNotHaveDuplicates();
+    assertThat(shell("helm template live" + render + ",palisade.fullnameOverride=live-shop").text())
+        .contains("calls its objects live-shop too");
+    assertThat(shell("helm template a.b" + render).text()).contains("has a dot");
     assertThat(objects("helm template live" + render))
         .map(ChartTest::name)
         .contains("Service live-shop", "Service live");

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades that begin with the chart of 0.4.0 and meet missing pods, beside a writer. */
 @Tag("slow")
@@ -155,7 +157,7 @@ class HelmUpgradeIT {
 
   @Test
   void aSecondRenderingReplacesNoSecretWhereverItIsMerged() throws Exception {
-    cluster.kubelet().withoutMachine().addAll(List.of("palisade-0", "palisade-1", "palisade-2"));
+    runNoPod();
     cluster.run("helm template palisade deploy/chart" + APPLY);
     String secrets = cluster.secrets();
 
@@ -169,6 +171,58 @@ class HelmUpgradeIT {
     cluster.run(UPGRADE + "--set tls.source=existing");
 
     assertThat(cluster.secrets()).isEqualTo(secrets);
+  }
+
+  @Test
+  void aRenderingThatReadsTheClusterAddsAClientOfTheSameCa() throws Exception {
+    runNoPod();
+    cluster.run("helm template palisade deploy/chart" + APPLY);
+
+    cluster.run(
+        RENDER + " --dry-run=server --take-ownership --set 'tls.clients={app,next}'" + APPLY);
+    cluster.run(RENDER + " --set 'tls.clients={app,next}'" + APPLY);
+
+    cluster.fetchClient("app");
+    cluster.fetchClient("next");
+    cluster.run("openssl verify -CAfile app/ca.crt next/tls.crt");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noStepOfHelmLosesARevocationOrTheData(boolean isRevokedUnderTheOldChart) throws Exception {
+    runNoPod();
+    fetchTheOldChart();
+    String revoke =
+        "kubectl patch secret palisade-server -p '{\"data\":{\"ca.crl\":\"bGlzdA==\"}}'\n";
+    String list = "kubectl get secret palisade-server -o 'jsonpath={.data.ca\\.crl}'";
+    // Helm 3 merges on the client, and so deletes what an earlier revision had.
+    cluster.run("helm install palisade old --server-side=false");
+    assertThat(cluster.shell(UPGRADE + "--set nameOverride=other").text())
+        .contains("would start empty");
+
+    cluster.run(
+        isRevokedUnderTheOldChart
+            ? revoke + "helm upgrade palisade old\n" + UPGRADE
+            : UPGRADE + "\n" + revoke);
+    cluster.run(UPGRADE + "--set settings.keep-seconds=1");
+    cluster.run("helm rollback palisade");
+    assertThat(cluster.shell(list).ok()).isEqualTo("bGlzdA==");
+
+    assertThat(cluster.shell(UPGRADE + "--set fullnameOverride=other").text())
+        .contains("would start empty");
+    assertThat(
+            cluster
+                .shell(
+                    UPGRADE
+                        + "--set tls.source=secrets,tls.peerSecret=palisade-peers,tls.serverSecret=palisade-server")
+                .text())
+        .contains("Helm would delete it");
+    cluster.run(UPGRADE + "\nhelm uninstall palisade\nhelm install palisade deploy/chart");
+    assertThat(cluster.shell(list).ok()).isEqualTo("bGlzdA==");
+  }
+
+  private void runNoPod() {
+    cluster.kubelet().withoutMachine().addAll(List.of("palisade-0", "palisade-1", "palisade-2"));
   }
 
   private static void requireRefusal(Outcome applied) {
