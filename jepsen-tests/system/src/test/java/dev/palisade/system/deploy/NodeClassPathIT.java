@@ -153,7 +153,8 @@ class NodeClassPathIT {
         "--endpoints server demo zombie"
       })
   void theWordServerElsewhereLeavesACommandItsTools(String words) throws Exception {
-    boolean hasOwnCache = words.startsWith("put") && Files.exists(HOME.resolve("commands.aot"));
+    boolean hasOwnCache =
+        words.matches("(put|--help) .*") && Files.exists(HOME.resolve("commands.aot"));
     assertThat(classPathFor(words))
         .isEqualTo(
             (hasOwnCache ? HOME + "/commands.jar:" : "") + PRODUCT + ":" + HOME + "/lib/tools/*");
