@@ -248,7 +248,7 @@ class HelmUpgradeIT {
     cluster.kubelet().withoutMachine().add("palisade-" + pod);
     cluster.run(
         """
-        kubectl delete pod palisade-%d
+        kubectl delete --wait=false pod palisade-%d
         kubectl wait statefulset palisade --for=jsonpath='{.status.readyReplicas}'=2 --timeout=2m
         """
             .formatted(pod));
