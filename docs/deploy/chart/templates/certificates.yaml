@@ -34,7 +34,7 @@ type: "only for Argo CD; with this tool, set tls.source=secrets"
 {{- $annotations := dict }}
 {{- if not $seesCluster }}
 {{- /* The API server refuses to change a secret's type, and quotes it. So this replaces no secret. */}}
-{{- $type = printf "rendered anew (%s); to keep the secret, set tls.source=existing" (sha256sum $ca.Cert | trunc 8) }}
+{{- $type = printf "new at each rendering (%s); to keep the secret, set tls.source=existing" (sha256sum $ca.Cert | trunc 8) }}
 {{- $annotations = dict "argocd.argoproj.io/sync-options" "Prune=false" }}
 {{- end }}
 ---
