@@ -81,7 +81,7 @@ final class NodeProcess {
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               } finally {
-                // Whoever allows the long wait would kill a stop that hangs only after all of it.
+                // The supervisor allows a long wait, so it would not kill a hung stop soon.
                 CompletableFuture.delayedExecutor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)
                     .execute(() -> Runtime.getRuntime().halt(SIGNALLED + signal.getNumber()));
                 usual.join().handle(signal);
