@@ -3,6 +3,7 @@ package dev.palisade.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.cli.Run;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
@@ -53,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class LostMembersTest {
   private final Iterator<Integer> ports =
-      FreePorts.choose(6, ThreadLocalRandom.current()).iterator();
+      FreePorts.choose(8, ThreadLocalRandom.current()).iterator();
   private final Path root;
   private final CertificateFolder certificates;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -122,6 +123,38 @@ class LostMembersTest {
     c.start().get();
     assertThat(Objects.requireNonNull(c.node).await()).isEqualTo(NodeSupervisor.End.REMOVED);
     assertThat(c.data.resolve("log")).isNotEmptyDirectory();
+  }
+
+  /** The dead member cannot say that the first id is unused, so the new node takes another one. */
+  @Test
+  @Tag("long")
+  void aDeadMemberIsReplacedAtAnotherAddressByOneCommand() throws Exception {
+    found(a, b, c);
+    client.put("k", "v");
+    c.stop();
+    Host d = new Host("d");
+    shared.merge("members", ";d=" + d.peers + "," + d.clients, String::concat);
+    Run.Place operator =
+        Run.in(root)
+            .patient()
+            .with("PALISADE_ENDPOINTS", a.clients + "," + b.clients)
+            .with("PALISADE_TLS", certificates.issueClient("operator").toString());
+
+    try {
+      Future<ServerConfig> started = d.start();
+      Run.ok(operator.palisade("member", "replace", "3", "https://" + d.peers));
+
+      assertThat(started.get().self().value()).isEqualTo(5);
+      patiently()
+          .untilAsserted(
+              () ->
+                  assertThat(d.status().members())
+                      .allMatch(NodeStatus.Member::voter)
+                      .map(NodeStatus.Member::node)
+                      .containsExactly(1, 2, 5));
+    } finally {
+      d.stop();
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.base.Steps;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
+import dev.palisade.client.ChangeRefusedException;
 import dev.palisade.client.MembershipChange;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -205,23 +207,34 @@ public final class MemberCommand extends ParentCommand {
       members.requireMember(positive(old));
       Steps steps = new Steps();
       List<NodeStatus.Member> all = members.leader().members();
-      boolean isNew = all.stream().noneMatch(each -> isLearner(each, node));
+      boolean isNew = learnerAmong(all, node).isEmpty();
       if (isNew) {
         all = members.change(add);
       }
-      int id =
-          isUrl(node)
-              ? all.stream().filter(each -> isLearner(each, node)).findFirst().orElseThrow().node()
-              : id(node);
+      int id = isUrl(node) ? learnerAmong(all, node).orElseThrow() : id(node);
       if (isNew) {
         steps.took("node " + id + " was added as a learner");
       }
-      MembershipChange swap = force.apply(MembershipChange.none().promote(id).remove(old));
       try {
-        show(members.promote(swap, id, CATCH_UP, options::progress));
+        show(swap(members, force.apply(MembershipChange.none().remove(old)), id, node));
       } catch (PalisadeException | CommandFailed failure) {
         throw steps.failed(failure, "see 'palisade member list', and repeat the command to go on");
       }
+    }
+  }
+
+  /** With replace-lost-members, the new node takes another id while a member does not answer. */
+  private List<NodeStatus.Member> swap(
+      Members members, MembershipChange removal, int learner, String node)
+      throws InterruptedException {
+    try {
+      return members.promote(removal.promote(learner), learner, CATCH_UP, options::progress);
+    } catch (ChangeRefusedException refused) {
+      int successor = learnerAmong(members.leader().members(), node).orElse(learner);
+      if (successor == learner) {
+        throw refused;
+      }
+      return swap(members, removal, successor, node);
     }
   }
 
@@ -322,6 +335,13 @@ public final class MemberCommand extends ParentCommand {
   }
 
   /** Whether this member is a learner with the id and the addresses that the user gave. */
+  private static OptionalInt learnerAmong(List<NodeStatus.Member> all, String node) {
+    return all.stream()
+        .filter(each -> isLearner(each, node))
+        .mapToInt(NodeStatus.Member::node)
+        .findFirst();
+  }
+
   private static boolean isLearner(NodeStatus.Member member, String node) {
     if (isUrl(node)) {
       return !member.voter() && node.endsWith("://" + member.peerEndpoint());
