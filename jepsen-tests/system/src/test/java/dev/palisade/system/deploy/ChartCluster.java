@@ -131,6 +131,18 @@ final class ChartCluster {
     awaitWrites(3);
   }
 
+  /** The same by the numbers of the pods, whatever their ids are. */
+  void awaitVotingPods(Integer... pods) throws Exception {
+    patiently()
+        .untilAsserted(
+            () ->
+                assertThat(palisade("member list").lines().skip(1))
+                    .map(line -> line.strip().replaceFirst("\\d+ +(\\w+) .* (\\S+)", "$2 $1"))
+                    .containsExactlyInAnyOrderElementsOf(
+                        List.of(pods).stream().map(pod -> "palisade-" + pod + " yes").toList()));
+    awaitWrites(3);
+  }
+
   private List<String> writes() throws Exception {
     return Files.readAllLines(folder.resolve("writes"));
   }

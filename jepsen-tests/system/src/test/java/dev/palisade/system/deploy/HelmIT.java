@@ -62,7 +62,8 @@ class HelmIT {
     cluster.follow("### A pod has lost its volume");
     cluster.awaitVoters(1, 3, 4);
     cluster.follow("### Grow");
-    cluster.awaitVoters(1, 3, 4, 5, 6);
+    // The ids depend on timing: a new node takes another one if the other new pod starts late.
+    cluster.awaitVotingPods(0, 1, 2, 3, 4);
     cluster.follow("### Shrink");
     cluster.awaitVoters(1, 3, 4);
 

@@ -6,6 +6,7 @@ import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.NamedMembers;
 import dev.palisade.raft.replica.bootstrap.PeerState.Foreign;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
 import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
@@ -222,6 +223,21 @@ class NewcomerTest {
 
     assertThat(decide(node, peer, DOWN)).isEqualTo(WAIT);
     assertThat(decide(node, peer, peer)).isInstanceOf(Decision.Start.class);
+  }
+
+  @Test
+  void anAddedMemberTakesItsIdOnlyWhileAllMembersAnswer() {
+    Membership two = members(0, 2, 3);
+    Membership added = NamedMembers.add(two, List.of("http://m1:2380"), true).after(two);
+    Running peer = new Running(7, EMPTY, added, List.of(N2, new NodeId(3)));
+    Decision amongAll = decide(replacing(new Founding(EMPTY, N1)), peer, peer);
+    assertThat(((Decision.Start) amongAll).identity().self()).isEqualTo(N1);
+
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+    assertThat(decide(node, peer, DOWN)).isEqualTo(WAIT);
+    assertThat(node.applicant()).isNull();
+    assertThat(node.decide(10_000_000_000L)).isEqualTo(WAIT);
+    assertThat(node.applicant()).isEqualTo(new Applicant(5, address(1)));
   }
 
   @Test
