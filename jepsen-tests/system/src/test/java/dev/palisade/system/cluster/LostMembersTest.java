@@ -130,7 +130,7 @@ class LostMembersTest {
   @Tag("long")
   void aDeadMemberIsReplacedAtAnotherAddressByOneCommand() throws Exception {
     found(a, b, c);
-    client.put("k", "v");
+    patiently().until(() -> a.status().featureLevel() == a.status().supportedFeatureLevel());
     c.stop();
     Host d = new Host("d");
     shared.merge("members", ";d=" + d.peers + "," + d.clients, String::concat);

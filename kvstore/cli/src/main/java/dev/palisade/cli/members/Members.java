@@ -33,6 +33,7 @@ import java.util.function.Consumer;
  */
 public final class Members implements AutoCloseable {
   private static final long POLL_MILLIS = 50;
+  private static final long BRIEF_REFUSAL_NANOS = 1_500_000_000;
 
   /** These keys show evictions; a leader of 0.1.0 also takes its orders from them. */
   private static final String EVICTIONS = "palisade/evictions/";
@@ -133,13 +134,33 @@ public final class Members implements AutoCloseable {
    * @throws ChangeRefusedException if the cluster refuses
    */
   public List<NodeStatus.Member> change(MembershipChange change) throws InterruptedException {
-    return changeAtLeader(change).members();
+    return changePatiently(change).members();
   }
 
   /**
    * @param leader the status of the leader that made a change, from before the change
    */
   private record Changed(NodeStatus leader, List<NodeStatus.Member> members) {}
+
+  /**
+   * A leader refuses a change just after its election, during a change of its own, and until it has
+   * raised the feature level of a new cluster. A script that has just started a node meets these.
+   */
+  private Changed changePatiently(MembershipChange change) throws InterruptedException {
+    long deadline = 0;
+    for (long pause = POLL_MILLIS; ; pause *= 2) {
+      try {
+        return changeAtLeader(change);
+      } catch (ChangeRefusedException refused) {
+        if (pause == POLL_MILLIS) {
+          deadline = System.nanoTime() + BRIEF_REFUSAL_NANOS;
+        } else if (System.nanoTime() - deadline >= 0) {
+          throw refused;
+        }
+        Thread.sleep(pause);
+      }
+    }
+  }
 
   private Changed changeAtLeader(MembershipChange change) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -164,7 +185,7 @@ public final class Members implements AutoCloseable {
    * @return the result of the fence command, as text for the user
    */
   public String evict(int node, String reason, MembershipChange rest) throws InterruptedException {
-    NodeStatus leader = changeAtLeader(rest.evict(node, reason)).leader();
+    NodeStatus leader = changePatiently(rest.evict(node, reason)).leader();
     String key = EVICTIONS + node;
     if (leader.supportedFeatureLevel() < FeatureLevel.DRAINING) {
       try {
@@ -237,7 +258,7 @@ public final class Members implements AutoCloseable {
     try {
       while (true) {
         try {
-          return change(change);
+          return changeAtLeader(change).members();
         } catch (ChangeRefusedException | UnknownOutcomeException notYet) {
           if (notYet instanceof UnknownOutcomeException unknown) {
             mayYetApply = unknown;
