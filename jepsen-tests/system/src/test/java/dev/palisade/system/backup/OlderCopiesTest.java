@@ -165,7 +165,8 @@ class OlderCopiesTest {
       try (PalisadeClient client = only.client()) {
         assertThat(client.put("balance", attempt).revision()).isEqualTo(revision + 1);
       }
-      patiently().until(() -> archives().names().toString().contains("cluster-4712-"));
+      // Until it has the first put, the archive is also the past of the second restore.
+      assertThat(awaitArchive(revision + 1)).startsWith("cluster-4712-");
     }
 
     try (PalisadeClient client = only.client()) {
