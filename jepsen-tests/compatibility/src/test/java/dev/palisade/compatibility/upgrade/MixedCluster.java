@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** A temporary cluster of real processes, in which each node may run another program. */
@@ -27,6 +29,7 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
   private final TemporaryCluster temporary;
   private final LocalCluster cluster;
   private final List<String> settings;
+  private final Map<Integer, Path> homes = new ConcurrentHashMap<>();
 
   /** Starts no node yet. */
   MixedCluster(int nodes) throws IOException {
@@ -56,6 +59,7 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
   }
 
   void start(int node, Path home) throws IOException {
+    homes.put(node, home);
     System.setProperty(HOME, home.toString());
     try {
       if (!launch(node)) {
@@ -64,6 +68,11 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
     } finally {
       System.setProperty(HOME, TODAY.toString());
     }
+  }
+
+  /** Whether the node's last start was with an earlier release. Thread-safe. */
+  boolean runsARelease(int node) {
+    return !TODAY.equals(homes.getOrDefault(node, TODAY));
   }
 
   /** Starts the program that the system property names; false if the node runs. */

@@ -113,7 +113,7 @@ public final class Calls {
   /** Answers an operation that is not admitted, or defers it if its caller waits. */
   public void refuse(Operation operation, Error error, Reply reply) {
     if (!defer(operation, error, reply)) {
-      answers.refuse(operation, error, reply);
+      answers.refuse(operation, withoutWait(error, reply), reply);
     }
   }
 
@@ -165,6 +165,18 @@ public final class Calls {
       queue.defer(deferred, error.getOverloaded().getRetryAfterMillis());
     }
     return deferred != null;
+  }
+
+  /**
+   * The error for an operation that was not deferred. If only the stop keeps its caller from
+   * waiting, the caller must use another node, and not send fewer calls.
+   */
+  Error withoutWait(Error error, Reply reply) {
+    return isStopping
+            && error.getCode() == ErrorCode.OVERLOADED
+            && reply.patience().outlasts(error, nowNanos())
+        ? WireErrors.stopping()
+        : error;
   }
 
   /** Null if it cannot wait. A renewal can use its own room when others have filled the budget. */

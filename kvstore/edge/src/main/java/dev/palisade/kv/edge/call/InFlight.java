@@ -418,8 +418,11 @@ public abstract class InFlight implements QueuedOperation {
     releaseRoom();
     Operation again = repeatable;
     repeatable = null; // The log may keep this object for long.
-    if (again != null && result.hasError() && calls.defer(again, result.getError(), reply)) {
-      return;
+    if (result.hasError()) {
+      if (again != null && calls.defer(again, result.getError(), reply)) {
+        return;
+      }
+      result.setError(calls.withoutWait(result.getError(), reply));
     }
     noteLeases(result);
     calls.answers().send(result.setId(id), reply, audited, times);

@@ -104,6 +104,15 @@ class WaitingCallersTest {
   }
 
   @Test
+  void aLeaderThatHandsOverAtItsStopDoesNotCallItselfOverloaded() {
+    leader.replica.transfer(follower.id, (_, _) -> {});
+    Call call = leader.await(client, put(1, "k", "v"), 0);
+    leader.edge.stop();
+
+    assertRefused(call, ErrorCode.NODE_FAILED);
+  }
+
+  @Test
   void aFullDiskIsReportedAtOnce() {
     leader
         .edge
