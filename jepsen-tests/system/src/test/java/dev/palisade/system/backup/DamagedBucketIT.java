@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -81,8 +82,8 @@ class DamagedBucketIT {
                                   .flatMap(NodeStatus.Backup::restorable)
                                   .isPresent()));
       for (int round = 0; round < DAMAGES * kinds.length; round++) {
-        long warnings = count(cluster, "the archive is damaged");
-        long repairs = count(cluster, "the archive is repaired");
+        long warnings = count(logs(cluster), "the archive is damaged");
+        long repairs = count(logs(cluster), "the archive is repaired");
         Damage kind = kinds[round % kinds.length];
         String object = damage(target, kind);
         long began = System.nanoTime();
@@ -90,9 +91,10 @@ class DamagedBucketIT {
         await()
             .alias(kind + " " + object)
             .until(
-                () ->
-                    count(cluster, "the archive is damaged") > warnings
-                        && count(cluster, "the archive is repaired") > repairs);
+                () -> logs(cluster),
+                lines ->
+                    count(lines, "the archive is damaged") > warnings
+                        && count(lines, "the archive is repaired") > repairs);
 
         System.out.printf(
             "%s %s: repaired after %.1f s%n", kind, object, (System.nanoTime() - began) / 1e9);
@@ -147,15 +149,17 @@ class DamagedBucketIT {
     return name;
   }
 
-  private static long count(LocalCluster cluster, String text) throws IOException {
-    long count = 0;
+  /** A failed wait shows them; the files go with the cluster. */
+  private static List<String> logs(LocalCluster cluster) throws IOException {
+    List<String> lines = new ArrayList<>();
     for (int node = 1; node <= 3; node++) {
-      count +=
-          Files.readAllLines(cluster.logFile(node)).stream()
-              .filter(line -> line.contains(text))
-              .count();
+      lines.addAll(Files.readAllLines(cluster.logFile(node)));
     }
-    return count;
+    return lines;
+  }
+
+  private static long count(List<String> lines, String text) {
+    return lines.stream().filter(line -> line.contains(text)).count();
   }
 
   private static ConditionFactory await() {
