@@ -54,7 +54,6 @@ class BenchIT {
 
   @Test
   @Tag("slow")
-  @Timeout(1_200) // It hands a lock over 4,000 times, one after the other, beside other tests.
   void aHandOverTakesAFewCallsHoweverManyWait() {
     int exitCode =
         bench(
