@@ -334,7 +334,6 @@ public final class MemberCommand extends ParentCommand {
         .put("client_endpoint", member.clientEndpoint());
   }
 
-  /** Whether this member is a learner with the id and the addresses that the user gave. */
   private static OptionalInt learnerAmong(List<NodeStatus.Member> all, String node) {
     return all.stream()
         .filter(each -> isLearner(each, node))
@@ -342,6 +341,7 @@ public final class MemberCommand extends ParentCommand {
         .findFirst();
   }
 
+  /** Whether this member is a learner with the id and the addresses that the user gave. */
   private static boolean isLearner(NodeStatus.Member member, String node) {
     if (isUrl(node)) {
       return !member.voter() && node.endsWith("://" + member.peerEndpoint());
