@@ -68,7 +68,8 @@ class DamagedBucketIT {
         PalisadeClient client = temporary.client();
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         ArchiveTarget target = ArchiveTarget.open(addressOf(s3), System.getenv())) {
-      temporary.configure("backup-to=" + addressOf(s3), "backup-check-seconds=0", setting);
+      // A new leader repairs too, but does not log the end of a damage that another has found.
+      temporary.keepLeader("backup-to=" + addressOf(s3), "backup-check-seconds=0", setting);
       LocalCluster cluster = temporary.start().cluster();
       var _ = load.scheduleWithFixedDelay(() -> putSome(client), 0, 200, TimeUnit.MILLISECONDS);
       await()
