@@ -153,6 +153,8 @@ class OlderCopiesTest {
     try (PalisadeClient client = only.client()) {
       revision = client.put("balance", "1").revision();
     }
+    // A new cluster gets its identity after its start. Without one, restores share no archive.
+    awaitArchive(revision);
     run("--endpoints %s snapshot save old.backup".formatted(only.clients));
     shared.put("cluster-id", "4712");
 
