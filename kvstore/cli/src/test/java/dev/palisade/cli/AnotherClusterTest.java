@@ -24,6 +24,7 @@ import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.client.ReadOptions;
+import dev.palisade.client.TimedOutException;
 import dev.palisade.client.View;
 import dev.palisade.client.WatchOptions;
 import dev.palisade.client.WriteOptions;
@@ -60,6 +61,8 @@ class AnotherClusterTest {
 
   /** The first renewal comes after a third of it, and has the rest to reach the next cluster. */
   private static final Duration TTL = Duration.ofSeconds(30);
+
+  private static final int VIEW_BYTES = 1_000;
 
   private final ReplaceableNode node;
   private final PalisadeClient client;
@@ -121,6 +124,62 @@ class AnotherClusterTest {
 
       assertThat(view.awaitRevision(written).text("config/host")).contains("new");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aViewLeavesItsClusterForOneThatHasNoIdentityYet() throws IOException {
+    node.replaceByOneWithoutIdentity();
+    holdUpListings();
+    node.replaceBy("first");
+    long early = client.put("config/host", "former").revision();
+    try (View view = viewAtAHighRevision()) {
+      node.replaceByOneWithoutIdentity();
+      long written = client.put("config/host", "new").revision();
+      assertThat(client.cluster()).isZero();
+
+      assertThat(view.isInTouch()).isFalse();
+      assertWaitsForANewListing(view, written);
+      assertThatThrownBy(() -> view.awaitRevision(early))
+          .isInstanceOf(ClusterChangedException.class);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aViewLeavesAClusterThatNeverHadAnIdentity() throws IOException {
+    holdUpListings();
+    node.replaceByOneWithoutIdentity();
+    try (View view = viewAtAHighRevision()) {
+      assertThat(client.cluster()).isZero();
+      node.replaceBy("first");
+
+      assertWaitsForANewListing(view, client.put("config/host", "new").revision());
+    }
+  }
+
+  /** Makes this cluster's keys too large for the view, so that it keeps its former snapshot. */
+  private void holdUpListings() {
+    try (PalisadeClient other = node.newClient()) {
+      other.put("unrelated", "takes the first revision");
+      other.put("config/large", "x".repeat(VIEW_BYTES));
+    }
+  }
+
+  private View viewAtAHighRevision() {
+    for (int i = 0; i < 20; i++) {
+      client.put("config/host", "former");
+    }
+    return client.view(KeyRange.prefix("config/"), VIEW_BYTES);
+  }
+
+  private void assertWaitsForANewListing(View view, long written) {
+    assertThat(written).isLessThan(view.snapshot().revision());
+    assertThatThrownBy(() -> view.awaitRevision(written, Duration.ofMillis(100)))
+        .isInstanceOf(TimedOutException.class);
+
+    client.delete("config/large");
+    assertThat(view.awaitRevision(written).text("config/host")).contains("new");
   }
 
   @Test

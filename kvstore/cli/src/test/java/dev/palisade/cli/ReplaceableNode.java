@@ -14,22 +14,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 
 /** A cluster of one real node in this process, which others can replace at the same address. */
 final class ReplaceableNode {
   static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final List<Integer> ports = FreePorts.choose(2, ThreadLocalRandom.current());
+  private final List<Integer> ports = FreePorts.choose(6, ThreadLocalRandom.current());
   final String endpoint = "127.0.0.1:" + ports.get(1);
   private final String members = "1=127.0.0.1:" + ports.get(0) + "," + endpoint;
   private final Path folder;
-  private @Nullable RocksState state;
-  private @Nullable PalisadeServer server;
+  private final List<RocksState> states = new ArrayList<>();
+  private final List<PalisadeServer> servers = new ArrayList<>();
 
   ReplaceableNode(Path folder) throws IOException {
     this.folder = folder;
@@ -68,30 +68,7 @@ final class ReplaceableNode {
   /** Stops the node, starts one on this data folder, and waits until it has an identity. */
   private void replaceBy(String name, int clusterId) throws IOException {
     stop();
-    Path data = Files.createDirectories(folder.resolve(name));
-    Map<String, String> flags =
-        Map.of(
-            "node-id",
-            "1",
-            "cluster-id",
-            Integer.toString(clusterId),
-            "data",
-            data.toString(),
-            "members",
-            members,
-            "canary-seconds",
-            "0", // Both clusters must give the same numbers.
-            "compare-states-seconds",
-            "0");
-    RocksState opened = RocksState.open(data.resolve("state"));
-    state = opened;
-    server =
-        PalisadeServer.start(
-            ServerConfig.load(flags, Map.of(), Optional.empty()),
-            new NodeStorage(opened, opened),
-            (actor, cause) -> {
-              throw new AssertionError(actor + " halted", cause);
-            });
+    start(name, clusterId, 1, members);
     try (PalisadeClient probe = newClient()) {
       await()
           .atMost(PATIENCE)
@@ -99,14 +76,49 @@ final class ReplaceableNode {
     }
   }
 
+  /** Two of three founders serve, but their cluster gets no identity before the third has run. */
+  void replaceByOneWithoutIdentity() throws IOException {
+    stop();
+    String three =
+        "%s;2=127.0.0.1:%d,127.0.0.1:%d;3=127.0.0.1:%d,127.0.0.1:%d"
+            .formatted(members, ports.get(2), ports.get(3), ports.get(4), ports.get(5));
+    start("founder-1", 7, 1, three);
+    start("founder-2", 7, 2, three);
+  }
+
+  private void start(String name, int clusterId, int id, String founders) throws IOException {
+    Path data = Files.createDirectories(folder.resolve(name));
+    Map<String, String> flags =
+        Map.of(
+            "node-id",
+            Integer.toString(id),
+            "cluster-id",
+            Integer.toString(clusterId),
+            "data",
+            data.toString(),
+            "members",
+            founders,
+            "canary-seconds",
+            "0", // Both clusters must give the same numbers.
+            "compare-states-seconds",
+            "0");
+    RocksState opened = RocksState.open(data.resolve("state"));
+    states.add(opened);
+    servers.add(
+        PalisadeServer.start(
+            ServerConfig.load(flags, Map.of(), Optional.empty()),
+            new NodeStorage(opened, opened),
+            (actor, cause) -> {
+              throw new AssertionError(actor + " halted", cause);
+            }));
+  }
+
   void stop() throws IOException {
-    if (server != null) {
-      server.close();
-      server = null;
+    while (!servers.isEmpty()) {
+      servers.removeLast().close();
     }
-    if (state != null) {
-      state.close();
-      state = null;
+    while (!states.isEmpty()) {
+      states.removeLast().close();
     }
   }
 }

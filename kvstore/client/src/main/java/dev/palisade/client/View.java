@@ -99,8 +99,11 @@ public final class View implements AutoCloseable {
     requireOtherThread();
     ViewState reached = awaitState(revision, timeout);
     long origin = calls.origins().ofRevision(revision);
-    if (differ(origin, reached.cluster())) {
-      requireInherited(revision, origin, reached.cluster());
+    if (differ(origin, reached.cluster()) && !isInherited(revision, origin, reached.cluster())) {
+      throw new ClusterChangedException(
+              this + ": revision " + revision + " is one of another cluster; read the keys again",
+              false)
+          .withStackOfCaller();
     }
     return snapshotOf(reached);
   }
@@ -110,7 +113,8 @@ public final class View implements AutoCloseable {
     long deadlineNanos = askNanos + Timeouts.requirePositive(timeout).toNanos();
     long pauseNanos = FIRST_WAIT_NANOS;
     synchronized (lock) {
-      while (state.revision() < revision || isOfAFormerCluster(state)) {
+      // A first identity may also be that of another cluster, which only a new listing shows.
+      while (state.revision() < revision || state.cluster() != calls.origins().current()) {
         long now = nowNanos();
         if (now - deadlineNanos >= 0) {
           throw notReached(revision, timeout).withStackOfCaller();
@@ -127,22 +131,18 @@ public final class View implements AutoCloseable {
   }
 
   /** Only the store knows whether it was restored from a backup that has this revision. */
-  private void requireInherited(long revision, long origin, long cluster) {
+  private boolean isInherited(long revision, long origin, long cluster) {
+    if (cluster == Origins.UNKNOWN) { // It was not restored, but may have got its identity since.
+      return origin == calls.origins().current();
+    }
     RangeQuery first = RangeQuery.over(range).keysOnly().limit(1);
     Request<RangeResult> read =
         KvRequests.range(first, ReadOptions.linearizable().atRevision(revision, origin));
-    boolean isInherited;
     try {
       calls.await(read);
-      isInherited = read.cluster() == cluster;
+      return read.cluster() == cluster;
     } catch (CompactedException gone) {
-      isInherited = gone.compactedRevision() != 0 && calls.origins().current() == cluster;
-    }
-    if (!isInherited) {
-      throw new ClusterChangedException(
-              this + ": revision " + revision + " is one of another cluster; read the keys again",
-              false)
-          .withStackOfCaller();
+      return gone.compactedRevision() != 0 && calls.origins().current() == cluster;
     }
   }
 
@@ -151,8 +151,9 @@ public final class View implements AutoCloseable {
     return differ(shown.cluster(), calls.origins().current());
   }
 
-  private static boolean differ(long cluster, long other) {
-    return cluster != other && cluster != Origins.UNKNOWN && other != Origins.UNKNOWN;
+  /** A new cluster serves before it has an identity, but none loses its own. */
+  private static boolean differ(long earlier, long later) {
+    return earlier != later && earlier != Origins.UNKNOWN;
   }
 
   /** Whether it follows the store, and has every write that was acknowledged 5 s ago or earlier. */
