@@ -184,6 +184,13 @@ class CleanSeedsTest {
     assertClean(Simulation.run(Scenario.of(820_102_968, Profile.EVERYTHING, Pins.NONE), null));
   }
 
+  /** In this run the leader is paused with a request to add a member when the faults end. */
+  @Test
+  void theInstallerStartsAMemberThatIsAddedAfterTheFaults() {
+    Scenario scenario = Scenario.of(755_262_422_749L, Profile.INSTALLER, Pins.parse("defaults"));
+    assertClean(Simulation.run(scenario, null));
+  }
+
   /** With the faults of a short run, in place of an hour. */
   @Test
   @Tag("long")

@@ -245,6 +245,9 @@ public final class Simulation {
     if (installer != null) {
       await(Oracle.FEATURE_LEVEL, 20 * SECOND, "the level for named members", installer::hasLevel);
       await(Oracle.MEMBERSHIP, 60 * SECOND, "all names and promotions", installer::settle);
+      // A leader that was paused takes its requests only now, and may add another member.
+      world.scheduler().runUntil(world.scheduler().nowNanos() + 2 * SECOND);
+      await(Oracle.MEMBERSHIP, 60 * SECOND, "members that were added late", installer::settle);
     }
     if (disks != null) {
       disks.settle();
