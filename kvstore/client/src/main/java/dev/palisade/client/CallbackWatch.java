@@ -1,7 +1,6 @@
 package dev.palisade.client;
 
 import dev.palisade.client.engine.EngineThread;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +37,11 @@ final class CallbackWatch {
 
   private static final long LOOK_MILLIS = 100;
   private static final int LOOKS_UNTIL_NAMED = 10;
-  private static final String OWN_CODE = CallbackWatch.class.getPackageName() + ".";
+
+  /** Without a callback on the stack, the client itself may be slow, and that passes. */
+  private static final int LOOKS_UNTIL_REPORTED = 100;
+
+  private static final String HELD_UP = "the client's thread is held up";
 
   private final @Nullable EngineThread engine;
   private final Set<Awaited> awaited = ConcurrentHashMap.newKeySet();
@@ -56,6 +59,9 @@ final class CallbackWatch {
   /** Compared by identity. */
   private static final class Visit {
     final Thread thread = Thread.currentThread();
+
+    /** Only the looking thread uses it. */
+    boolean isReported;
   }
 
   /** The threads of all clients; they end when they are idle. */
@@ -139,9 +145,12 @@ final class CallbackWatch {
     Visit now = visit;
     looksAtIt = now != null && now == lastSeen ? looksAtIt + 1 : 0;
     lastSeen = now;
-    if (now != null && looksAtIt == LOOKS_UNTIL_NAMED) {
-      StackTraceElement[] stack = now.thread.getStackTrace();
-      Threads.HELPERS.execute(() -> warnOfEngine(stack));
+    if (now != null && !now.isReported && looksAtIt >= LOOKS_UNTIL_NAMED) {
+      CallbackStack stack = CallbackStack.of(now.thread);
+      if (stack.callback().isPresent() || looksAtIt >= LOOKS_UNTIL_REPORTED) {
+        now.isReported = true;
+        Threads.HELPERS.execute(() -> warnOfEngine(stack));
+      }
     }
     List<Awaited> stuck =
         awaited.stream().filter(call -> now != null || call.waitsForExecutor()).toList();
@@ -161,22 +170,26 @@ final class CallbackWatch {
       return;
     }
     late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - now));
-    StackTraceElement[] stack =
-        blocking == null ? new StackTraceElement[0] : blocking.thread.getStackTrace();
-    String why = blocksTheClient(stack);
+    CallbackStack stack = blocking == null ? null : CallbackStack.of(blocking.thread);
+    String why = stack == null ? HELD_UP : blocksTheClient(stack);
     Threads.HELPERS.execute(() -> late.forEach(call -> call.endLate(why)));
-    Threads.HELPERS.execute(blocking == null ? this::warnOfExecutor : () -> warnOfEngine(stack));
+    Threads.HELPERS.execute(stack == null ? this::warnOfExecutor : () -> warnOfEngine(stack));
   }
 
-  private static String blocksTheClient(StackTraceElement[] stack) {
-    return "the callback " + callbackIn(stack) + " blocks the client's thread";
+  private static String blocksTheClient(CallbackStack stack) {
+    return stack
+        .callback()
+        .map(callback -> "the callback " + callback + " blocks the client's thread")
+        .orElse(HELD_UP);
   }
 
-  private static void warnOfEngine(StackTraceElement[] stack) {
+  private static void warnOfEngine(CallbackStack stack) {
+    String advice =
+        stack.callback().isPresent()
+            ? "let it pass its work to another thread"
+            : "look for an overloaded machine, or for a callback that blocks in the JDK";
     Callbacks.warn(
-        blocksTheClient(stack)
-            + ", which delays other calls; let it pass its work to another thread",
-        evidence(stack));
+        blocksTheClient(stack) + ", which delays other calls; " + advice, stack.evidence());
   }
 
   private void warnOfExecutor() {
@@ -186,35 +199,9 @@ final class CallbackWatch {
       Callbacks.warn(what + "; give that executor a free thread", null);
     }
     for (Thread thread : busy) {
-      StackTraceElement[] stack = thread.getStackTrace();
-      Callbacks.warn(
-          what + ", which runs the callback " + callbackIn(stack) + "; give it more threads",
-          evidence(stack));
+      CallbackStack stack = CallbackStack.of(thread);
+      String busyWith = stack.callback().map(name -> "runs the callback " + name).orElse("is busy");
+      Callbacks.warn(what + ", which " + busyWith + "; give it more threads", stack.evidence());
     }
-  }
-
-  private static Throwable evidence(StackTraceElement[] stack) {
-    Throwable where = new Throwable("where the callback is");
-    where.setStackTrace(stack);
-    return where;
-  }
-
-  /** The outermost method of the application that the client has called. */
-  private static String callbackIn(StackTraceElement[] stack) {
-    StackTraceElement found = null;
-    for (StackTraceElement frame : stack) {
-      String type = frame.getClassName();
-      if (type.equals(CallbackWatch.class.getName())) {
-        break;
-      }
-      boolean isOfJava = type.matches("(java|jdk|sun)\\..*") || type.contains("$$Lambda");
-      boolean isOurs = type.startsWith(OWN_CODE) || type.startsWith(Status.class.getPackageName());
-      if (!isOfJava && (found == null || !isOurs)) {
-        found = frame;
-      }
-    }
-    return found == null
-        ? "of the application"
-        : found.getClassName() + "." + found.getMethodName();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.palisade.application.BlockingCallbacks;
 import dev.palisade.proto.kv.Operation;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +31,7 @@ final class CallbacksTest {
   private final Warnings warnings = new Warnings();
   private final CompletableFuture<Boolean> blocks = new CompletableFuture<>();
   private final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+  private final BlockingCallbacks application = new BlockingCallbacks(blocks, mayReturn);
   private final ExecutorService executor = Executors.newSingleThreadExecutor();
 
   @AfterEach
@@ -44,41 +46,62 @@ final class CallbacksTest {
     return PalisadeClient.builder().endpoints(node.endpoint()).timeout(PATIENCE);
   }
 
-  private boolean block(Object unused) {
-    blocks.complete(true);
-    return mayReturn.join();
-  }
-
-  /** The log names each callback only once a minute, so the test of the log has its own. */
-  private boolean named(Object unused) {
+  /** This class is in the client's package, so its methods count as the client's own work. */
+  private boolean slowOwnWork(Object unused) {
     blocks.complete(true);
     return mayReturn.join();
   }
 
   private void blockACallbackOf(PalisadeClient client) {
-    var unused = Scripts.readThen(client, node, store, this::block);
+    var unused = Scripts.readThen(client, node, store, application::block);
     blocks.join();
   }
 
   @Test
   void callsEndAtTheirDeadlinesWhileACallbackBlocksAndItIsNamed() {
     try (PalisadeClient client = builder().build()) {
-      var unused = Scripts.readThen(client, node, store, this::named);
+      var unused = Scripts.readThen(client, node, store, application::named);
       blocks.join();
       CompletableFuture<PutResult> put =
           client.putAsync(Bytes.of("k"), Bytes.of("v"), WriteOptions.none().withTimeout(SHORT));
 
       assertThatThrownBy(() -> client.get("k", HURRIED))
           .isInstanceOf(TimedOutException.class)
-          .hasMessageContaining("CallbacksTest.named blocks the client's thread");
+          .hasMessageContaining("BlockingCallbacks.named blocks the client's thread");
       assertThat(put)
           .failsWithin(PATIENCE)
           .withThrowableOfType(ExecutionException.class)
           .withCauseInstanceOf(UnknownOutcomeException.class);
-      await().until(() -> warnings.texts().toString().contains("CallbacksTest.named blocks"));
+      await().until(() -> warnings.texts().toString().contains("BlockingCallbacks.named blocks"));
 
       mayReturn.complete(true);
       assertThat(client.get("k").kv()).as("nothing is sent after its deadline").isEmpty();
+    }
+  }
+
+  @Test
+  void aCallbackIsNamedAlthoughNoCallIsOverdue() {
+    try (PalisadeClient client = builder().build()) {
+      var unused = Scripts.readThen(client, node, store, application::alone);
+
+      await()
+          .atMost(PATIENCE)
+          .until(() -> warnings.texts().toString().contains("BlockingCallbacks.alone blocks"));
+      mayReturn.complete(true);
+    }
+  }
+
+  @Test
+  void slowWorkOfTheClientItselfEndsCallsTooButBlamesNoCallback() {
+    try (PalisadeClient client = builder().build()) {
+      var unused = Scripts.readThen(client, node, store, this::slowOwnWork);
+      blocks.join();
+
+      assertThatThrownBy(() -> client.get("k", HURRIED))
+          .isInstanceOf(TimedOutException.class)
+          .hasMessageContaining("the client's thread is held up")
+          .hasMessageNotContaining("callback");
+      mayReturn.complete(true);
     }
   }
 
@@ -152,7 +175,7 @@ final class CallbacksTest {
                   warnings
                       .texts()
                       .toString()
-                      .contains("runs the callback " + getClass().getName()));
+                      .contains("runs the callback " + BlockingCallbacks.class.getName()));
     }
   }
 
