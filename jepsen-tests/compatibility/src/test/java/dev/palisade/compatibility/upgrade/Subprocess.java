@@ -9,7 +9,7 @@ import java.time.Duration;
 /**
  * A program that has run to its end.
  *
- * @param output the end of its standard output and standard error
+ * @param output all of its standard output and standard error
  */
 public record Subprocess(int exitCode, String output) {
   private static final int MOST_CHARACTERS = 8_000;
@@ -28,9 +28,10 @@ public record Subprocess(int exitCode, String output) {
         process.getOutputStream().close();
         if (!process.waitFor(patience)) {
           throw new IOException(
-              "%s did not end within %s:%n%s".formatted(program.command(), patience, tail(log)));
+              "%s did not end within %s:%n%s"
+                  .formatted(program.command(), patience, tail(read(log))));
         }
-        return new Subprocess(process.exitValue(), tail(log));
+        return new Subprocess(process.exitValue(), read(log));
       } finally {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
@@ -46,12 +47,16 @@ public record Subprocess(int exitCode, String output) {
     Subprocess ended = run(program, patience);
     if (ended.exitCode() != 0) {
       throw new IOException(
-          "%s ended with %d:%n%s".formatted(program.command(), ended.exitCode(), ended.output()));
+          "%s ended with %d:%n%s"
+              .formatted(program.command(), ended.exitCode(), tail(ended.output())));
     }
   }
 
-  private static String tail(Path log) throws IOException {
-    String text = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+  private static String read(Path log) throws IOException {
+    return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+  }
+
+  private static String tail(String text) {
     return text.substring(Math.max(0, text.length() - MOST_CHARACTERS));
   }
 }
