@@ -19,9 +19,11 @@ import java.util.random.RandomGenerator;
  * attempt could be assigned the node's own port and keep the node from restarting. Not thread-safe.
  */
 public final class PortRange implements AutoCloseable {
-  private static final int FROM = 20_000;
+  /** Local clusters take the ports below this, and know nothing of ranges. */
+  private static final int FROM = 26_700;
+
   private static final int RANGE = 150;
-  private static final int RANGES = 80;
+  private static final int RANGES = 40;
   private static final int BACKLOG = 128;
 
   private final ServerSocket owner;
