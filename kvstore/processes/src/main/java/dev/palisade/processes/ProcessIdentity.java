@@ -172,10 +172,12 @@ public record ProcessIdentity(long pid, String birth) {
         .map(start -> Long.toString(start.getEpochSecond()));
   }
 
-  /** How many threads the system lists; 0 where it lists none. */
+  /**
+   * How many threads the kernel counts; 0 without /proc. A listing of /proc/pid/task may end early
+   * while threads exit.
+   */
   private static int threadsOf(long pid) {
-    String[] threads = PROC.resolve(Long.toString(pid)).resolve("task").toFile().list();
-    return threads == null ? 0 : threads.length;
+    return stat(pid).map(fields -> Integer.parseInt(fields[17])).orElse(0); // Field 20.
   }
 
   private static char stateLetter(long pid) {
