@@ -38,7 +38,7 @@ final class CallbackStack {
         return Optional.of(found);
       }
       if (type.equals(ClassLoader.class.getName()) || frame.getMethodName().equals("loadClass")) {
-        found = null; // The application may bring the class loader, which is no callback.
+        found = null; // Do not blame the application's class loader.
       } else if (!NOT_THE_APPLICATION.matcher(type).matches()) {
         found = type + "." + frame.getMethodName();
       }

@@ -24,6 +24,10 @@ public final class PortRange implements AutoCloseable {
 
   private static final int RANGE = 150;
   private static final int RANGES = 40;
+
+  /** Ranges among the ports of local clusters, used only when all the others are taken. */
+  private static final int SPARE_RANGES = 40;
+
   private static final int BACKLOG = 128;
 
   private final ServerSocket owner;
@@ -43,17 +47,29 @@ public final class PortRange implements AutoCloseable {
    * @throws NetException when every range is taken
    */
   public static PortRange claim(RandomGenerator rng) {
-    int first = rng.nextInt(RANGES);
-    for (int tried = 0; tried < RANGES; tried++) {
+    for (int port : firstPorts(rng)) {
       try {
-        return new PortRange(open(FROM + (first + tried) % RANGES * RANGE));
+        return new PortRange(open(port));
       } catch (IOException taken) {
         // Taken: try the next one.
       }
     }
     throw new NetException(
         "no free port range from %d to %d; other runs use all of them"
-            .formatted(FROM, FROM + RANGES * RANGE - 1));
+            .formatted(FROM - SPARE_RANGES * RANGE, FROM + RANGES * RANGE - 1));
+  }
+
+  /** The first port of every range, in the order in which a run tries them. */
+  static List<Integer> firstPorts(RandomGenerator rng) {
+    int first = rng.nextInt(RANGES);
+    List<Integer> ports = new ArrayList<>();
+    for (int i = 0; i < RANGES; i++) {
+      ports.add(FROM + (first + i) % RANGES * RANGE);
+    }
+    for (int i = 1; i <= SPARE_RANGES; i++) {
+      ports.add(FROM - i * RANGE);
+    }
+    return ports;
   }
 
   private static ServerSocket open(int port) throws IOException {

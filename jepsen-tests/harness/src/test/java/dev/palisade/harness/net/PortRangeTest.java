@@ -23,6 +23,15 @@ class PortRangeTest {
     }
   }
 
+  /** Claiming them all would leave none for the tests that run beside this one. */
+  @Test
+  void eightyRunsFitAndTheFirstFortyAvoidThePortsOfLocalClusters() {
+    List<Integer> ports = PortRange.firstPorts(new SplittableRandom(SEED));
+    assertThat(ports).hasSize(80).doesNotHaveDuplicates().allMatch(port -> port % 150 == 0);
+    assertThat(ports.subList(0, 40)).allMatch(port -> port >= 26_700 && port + 150 <= 32_768);
+    assertThat(ports.subList(40, 80)).allMatch(port -> port >= 20_000 && port + 150 <= 26_700);
+  }
+
   @Test
   void onlyUnusedPortsAreChosen() throws Exception {
     try (PortRange range = claim();
