@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The services of compose.yaml, and the commands in its first lines, without Docker. */
 @Tag("slow")
-@Timeout(600)
+@Timeout(1_200)
 @ResourceLock("the network of the containers")
 class ComposeIT {
   private final List<Process> processes = new ArrayList<>();
@@ -45,11 +45,16 @@ class ComposeIT {
         List<String> transfer = new ArrayList<>(inside);
         transfer.addAll(List.of("palisade", "member", "transfer", String.valueOf(node)));
         transfer.addAll(List.of("--endpoints", "palisade-1:7002,palisade-2:7002,palisade-3:7002"));
+        // On a busy machine, the first TLS handshakes of a new JVM outlast the default timeout.
+        transfer.addAll(List.of("--timeout", "1m"));
         String leads = "node " + node + " leads";
         await()
-            .atMost(Duration.ofMinutes(2))
-            .untilAsserted(() -> assertThat(Outcome.of(transfer).text()).contains(leads));
-        // On a busy machine, the first TLS handshakes of a new JVM outlast the default timeout.
+            .atMost(Duration.ofMinutes(5)) // The nodes may still be starting.
+            .untilAsserted(
+                () ->
+                    assertThat(Outcome.of(transfer).text())
+                        .as("the nodes' log:%n%s", Files.readString(folder.resolve("log")))
+                        .contains(leads));
         String put = commandsIn(steps[1]) + " --timeout 2m";
         assertThat(shell(machine, put)).contains("revision");
       }
