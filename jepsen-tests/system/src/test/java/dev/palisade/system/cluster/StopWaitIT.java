@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class StopWaitIT {
   private static final long PATIENCE_MILLIS = 120_000;
+  private static final Duration SEVERAL_REPORTS = Duration.ofSeconds(8);
 
   @Test
   void aNodeServesUntilItCanBeSparedOrAllStop() throws Exception {
@@ -25,6 +26,11 @@ class StopWaitIT {
             ProcessCluster.create(3).keepLeader("stop-wait-seconds=3600").start();
         PalisadeClient client = nodes.client()) {
       LocalCluster cluster = nodes.cluster();
+      // The hard case: the last report of the killed node says ready, and is still fresh.
+      await()
+          .during(SEVERAL_REPORTS)
+          .atMost(Duration.ofMillis(PATIENCE_MILLIS))
+          .untilAsserted(() -> client.put("before", "all serve"));
       cluster.kill(1);
 
       askToStop(cluster, 3);

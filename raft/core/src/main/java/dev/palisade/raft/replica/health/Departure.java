@@ -3,6 +3,7 @@ package dev.palisade.raft.replica.health;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Health;
+import dev.palisade.raft.detect.Report;
 import dev.palisade.raft.detect.Report.Standing;
 import java.util.List;
 import java.util.TreeMap;
@@ -30,6 +31,9 @@ public final class Departure {
   /** Until then, the cluster counts as one that serves. */
   private long servesUntilNanos;
 
+  /** The version of each voter's first report after the announcement. */
+  private final TreeMap<NodeId, Long> firstVersions = new TreeMap<>();
+
   private List<NodeId> awaited = List.of();
 
   /** The node has just begun to report {@link Standing#LEAVING}. */
@@ -54,23 +58,24 @@ public final class Departure {
     if (nowNanos - askedNanos < ANNOUNCEMENT_NANOS) {
       return false;
     }
-    TreeMap<NodeId, Standing> others = new TreeMap<>();
-    health.reports().stream()
-        .filter(each -> members.isVoter(each.observer()) && !each.observer().equals(self))
-        .forEach(each -> others.put(each.observer(), each.vitals().standing()));
+    List<Report> others =
+        health.reports().stream()
+            .filter(each -> members.isVoter(each.observer()) && !each.observer().equals(self))
+            .toList();
+    others.forEach(each -> firstVersions.putIfAbsent(each.observer(), each.version()));
     if (nowNanos - servesUntilNanos >= 0
-        || (!others.isEmpty() && others.values().stream().allMatch(Standing.LEAVING::equals))) {
+        || (!others.isEmpty() && others.stream().allMatch(Departure::leaves))) {
       return true;
     }
     boolean winsTies = nowNanos - askedNanos >= TIE_NANOS;
     List<NodeId> staying =
-        others.keySet().stream()
+        others.stream()
+            .filter(this::provesThatItRuns)
             .filter(
                 each ->
-                    others.get(each) == Standing.READY
-                        || (others.get(each) == Standing.LEAVING
-                            && winsTies
-                            && each.compareTo(self) > 0))
+                    each.vitals().standing() == Standing.READY
+                        || (leaves(each) && winsTies && each.observer().compareTo(self) > 0))
+            .map(Report::observer)
             .toList();
     awaited =
         members.members().stream()
@@ -83,6 +88,15 @@ public final class Departure {
   /** The voters on which the last decision could not rely. */
   public List<NodeId> awaited() {
     return awaited;
+  }
+
+  /** The last report of a dead voter stays fresh for seconds; only a further one is proof. */
+  private boolean provesThatItRuns(Report report) {
+    return report.version() != firstVersions.getOrDefault(report.observer(), report.version());
+  }
+
+  private static boolean leaves(Report report) {
+    return report.vitals().standing() == Standing.LEAVING;
   }
 
   /** Whether it is one of these voters, and waiting could leave them a majority. */

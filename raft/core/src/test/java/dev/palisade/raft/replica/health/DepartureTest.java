@@ -11,31 +11,44 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In the tables, a letter is a voter: Ready, Unready, Leaving, or - for one that is not heard. */
+/**
+ * In the tables, a letter is a voter: Ready, Unready, Leaving, - for one that is not heard, or Dead
+ * for one whose last report says ready and still counts.
+ */
 class DepartureTest {
   private static final long TICK_NANOS = 100_000_000;
   private static final int NEVER = 1_000_000;
+
+  /** In place of the tick at which a node is asked to stop. */
+  private static final int CRASHED = NEVER + 1;
 
   /** Reports are this many ticks old, and count for so many after their node has gone. */
   private static final int DELAY = 7;
 
   private static final int FRESH = 25;
 
+  /** A node reports once in this many ticks. */
+  private static final int WINDOW = 5;
+
   @ParameterizedTest
   @CsvSource({
-    "LRR, 1, 15",
+    "LRR, 1, 20",
+    "LRD, 1, never",
+    "LLD, 1, never",
     "LR-, 1, never",
     "LRU, 1, never",
     "LL-, 1, 15",
     "LLL, 2, 15",
     "LLR, 1, 100",
     "LLR, 2, never",
-    "LRRR-, 1, 15",
+    "LRRR-, 1, 20",
+    "LRRDD, 1, never",
     "LRR--, 1, never",
     "LLRR-, 1, 100",
     "L, 1, 0",
@@ -50,7 +63,10 @@ class DepartureTest {
                 .filter(
                     now ->
                         departure.mayGo(
-                            members(voters), health(voters, self), true, now * TICK_NANOS))
+                            members(voters),
+                            health(voters, self, _ -> now),
+                            true,
+                            now * TICK_NANOS))
                 .mapToObj(String::valueOf)
                 .findFirst()
                 .orElse("never"))
@@ -79,12 +95,30 @@ class DepartureTest {
 
     for (String voters : List.of("LR-RR", "LRRR-")) {
       Departure departure = new Departure(0);
-      assertThat(departure.mayGo(joint, health(voters, 1), true, Departure.TIE_NANOS))
+      assertThat(departure.mayGo(joint, health(voters, 1), true, Departure.TIE_NANOS)).isFalse();
+      assertThat(departure.mayGo(joint, health(voters, 1, _ -> WINDOW), true, Departure.TIE_NANOS))
           .isEqualTo(voters.equals("LRRR-"));
     }
   }
 
-  /** Nodes are asked to stop at random moments, and know each other only from old reports. */
+  /** A peer passes on the last report of a dead voter to a node that has just started. */
+  @Test
+  void aReportThatArrivesLateProvesNothing() {
+    Membership members = members("LRD");
+    Departure departure = new Departure(0);
+
+    for (int tick = 0; tick < 100; tick++) {
+      int now = tick;
+      Health health = health(now < 50 ? "LR-" : "LRD", 1, _ -> now);
+      assertThat(departure.mayGo(members, health, true, now * TICK_NANOS)).isFalse();
+    }
+    assertThat(departure.awaited()).containsExactly(new NodeId(3));
+  }
+
+  /**
+   * Nodes are asked to stop at random moments, and know each other only from old reports. One may
+   * have crashed, long before the first is asked or just then.
+   */
   @Test
   void aMajorityStaysUnlessAllAreAskedAndNobodyWaitsInVain() {
     for (int seed = 0; seed < 300; seed++) {
@@ -95,8 +129,9 @@ class DepartureTest {
       Arrays.fill(gone, NEVER);
       if (random.nextBoolean()) {
         int down = random.nextInt(count);
-        asked[down] = -NEVER;
-        gone[down] = -NEVER;
+        asked[down] = CRASHED;
+        int first = Math.min(200, Arrays.stream(asked).min().orElseThrow());
+        gone[down] = first - random.nextInt(2 * FRESH);
       }
 
       run(asked, gone, random);
@@ -123,12 +158,18 @@ class DepartureTest {
                 : Math.min(now - DELAY, gone[i] - DELAY) >= asked[i] ? 'L' : 'R');
       }
       boolean serves = 2 * runningAt(now, gone) > gone.length;
+      int newest = now - DELAY;
+      IntUnaryOperator reportedAt = node -> Math.min(newest, gone[node]);
       for (int i = 0; i < asked.length; i++) {
         if (gone[i] == NEVER
             && now >= asked[i]
             && departures
                 .get(i)
-                .mayGo(members, health(heard.toString(), i + 1), serves, now * TICK_NANOS)) {
+                .mayGo(
+                    members,
+                    health(heard.toString(), i + 1, reportedAt),
+                    serves,
+                    now * TICK_NANOS)) {
           gone[i] = now + random.nextInt(40); // It hands over, and closes its files.
         }
       }
@@ -145,15 +186,24 @@ class DepartureTest {
   }
 
   private static Health health(String voters, int self) {
+    return health(voters, self, _ -> 0);
+  }
+
+  /**
+   * @param reportedAt the tick of a voter's newest report, by its position
+   */
+  private static Health health(String voters, int self, IntUnaryOperator reportedAt) {
     List<Report> reports = new ArrayList<>();
     Report.Duration none = Report.Duration.NONE;
     for (int i = 0; i < voters.length(); i++) {
       if (voters.charAt(i) != '-') {
-        Standing standing = Standing.values()["RUL".indexOf(voters.charAt(i))];
+        boolean isDead = voters.charAt(i) == 'D';
+        Standing standing =
+            isDead ? Standing.READY : Standing.values()["RUL".indexOf(voters.charAt(i))];
         reports.add(
             new Report(
                 new NodeId(i + 1),
-                1,
+                isDead ? 0 : Math.floorDiv(reportedAt.applyAsInt(i), WINDOW),
                 new Report.Vitals(false, none, none, none, 0, Report.Queue.EMPTY, 0, 0, standing),
                 List.of()));
       }
