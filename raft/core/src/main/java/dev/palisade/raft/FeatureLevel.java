@@ -23,6 +23,7 @@ package dev.palisade.raft;
  *   <li>13: {@link #SUCCESSORS}
  *   <li>14: {@link #REVISION_PROOFS}
  *   <li>15: {@link #SPARE_LEASES}
+ *   <li>16: {@link #SAFE_DEFAULTS}
  * </ul>
  */
 public final class FeatureLevel {
@@ -90,7 +91,13 @@ public final class FeatureLevel {
   /** From this level on, one entry can grant a lease and take a place in a lock with it. */
   public static final int SPARE_LEASES = 15;
 
-  private static final int NEWEST = 15;
+  /**
+   * From this level on, gaps in the revisions keep tokens from repeating, both kinds of lock
+   * exclude each other, and only a holder's revision or token passes a protection.
+   */
+  public static final int SAFE_DEFAULTS = 16;
+
+  private static final int NEWEST = 16;
 
   private FeatureLevel() {}
 
