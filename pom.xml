@@ -6,7 +6,7 @@
 
   <groupId>dev.palisade</groupId>
   <artifactId>palisade-parent</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Palisade</name>
   <description>A Raft-replicated key-value store that enforces fencing tokens</description>

@@ -15,7 +15,7 @@
 name: palisade
 
 x-node: &node
-  image: palisade:0.5.0-SNAPSHOT
+  image: palisade:0.6.0-SNAPSHOT
   restart: on-failure
   read_only: true
   user: "10001:10001"

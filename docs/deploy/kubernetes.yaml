@@ -89,7 +89,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: palisade}
       containers:
         - name: palisade
-          image: palisade:0.5.0-SNAPSHOT
+          image: palisade:0.6.0-SNAPSHOT
           command: [/opt/palisade/bin/palisade, server]
           envFrom:
             - configMapRef: {name: palisade}
@@ -195,7 +195,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: palisade}
       containers:
         - name: palisade
-          image: palisade:0.5.0-SNAPSHOT
+          image: palisade:0.6.0-SNAPSHOT
           command: [/opt/palisade/bin/palisade, server]
           envFrom:
             - configMapRef: {name: palisade}
@@ -301,7 +301,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: palisade}
       containers:
         - name: palisade
-          image: palisade:0.5.0-SNAPSHOT
+          image: palisade:0.6.0-SNAPSHOT
           command: [/opt/palisade/bin/palisade, server]
           envFrom:
             - configMapRef: {name: palisade}

@@ -6,7 +6,7 @@
   <!-- Without a parent: whoever imports this must get these versions and no others. -->
   <groupId>dev.palisade</groupId>
   <artifactId>palisade-bom</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Palisade: versions</name>
   <description>The versions of Palisade's libraries that belong together</description>

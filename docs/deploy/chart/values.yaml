@@ -1,5 +1,5 @@
 # docs/operate/kubernetes.md has the steps.
-image: palisade:0.5.0-SNAPSHOT
+image: palisade:0.6.0-SNAPSHOT
 imagePullSecrets: []
 
 # For the condition of a chart that depends on this one.

@@ -6,7 +6,7 @@ repositories {
 }
 
 dependencies {
-  implementation(platform("dev.palisade:palisade-bom:0.5.0-SNAPSHOT"))
+  implementation(platform("dev.palisade:palisade-bom:0.6.0-SNAPSHOT"))
   implementation("dev.palisade:palisade-client")
 
   testImplementation("dev.palisade:palisade-test")

@@ -10,7 +10,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <palisade.version>0.5.0-SNAPSHOT</palisade.version>
+    <palisade.version>0.6.0-SNAPSHOT</palisade.version>
     <junit.version>6.1.3</junit.version>
   </properties>
 

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.palisade</groupId>
     <artifactId>palisade-parent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>palisade-spring-boot-starter</artifactId>
