@@ -68,13 +68,13 @@ class TransferIT {
   }
 
   @Test
-  void anExportThatFailsAtOncePrintsNothingAndItsImportWarns() throws IOException {
+  void anExportThatFailsAtOncePrintsNothingAndItsImportFails() throws IOException {
     Run failed = run("export", "--at-revision=999999999");
     Files.writeString(folder.resolve("failed.jsonl"), failed.out());
 
     assertThat(failed.exitCode()).isNotZero();
     assertThat(failed.out()).isEmpty();
-    assertThat(run("import", "failed.jsonl").err()).contains("has no keys");
+    assertThat(run("import", "failed.jsonl").exitCode()).isEqualTo(ExitCode.ERROR);
   }
 
   @Test

@@ -112,6 +112,10 @@ public final class GlobalOptions {
 
   /** Folder of the local cluster. */
   public Path folder() {
+    if (folder != null && folder.isEmpty()) {
+      // An unset variable must not point 'cluster down --wipe' at the default cluster.
+      throw new CommandFailed(ExitCode.USAGE, "--dir is empty; name a folder, or leave it out");
+    }
     String chosen = folder != null ? folder : environment.variables().get("PALISADE_DIR");
     return environment.path(chosen == null || chosen.isEmpty() ? DEFAULT_FOLDER : chosen);
   }

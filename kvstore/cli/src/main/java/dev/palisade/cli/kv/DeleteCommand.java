@@ -6,14 +6,15 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.txn.DeleteFlags;
 import dev.palisade.cli.txn.KeyFlags;
+import dev.palisade.client.Bytes;
 import dev.palisade.client.DeleteResult;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes keys. */
@@ -31,12 +32,7 @@ public final class DeleteCommand implements Runnable {
   private String key = "";
 
   @Mixin private KeyFlags keys = new KeyFlags();
-
-  @Option(
-      names = {"--previous", "--prev-kv"},
-      description = "Show the versions that were deleted.")
-  private boolean previous;
-
+  @Mixin private DeleteFlags flags = new DeleteFlags();
   @Mixin private BytesOptions bytes = new BytesOptions();
   @Mixin private FenceOptions fences = new FenceOptions();
 
@@ -47,7 +43,10 @@ public final class DeleteCommand implements Runnable {
 
   @Override
   public void run() {
-    KeyRange range = keys.range(bytes.parse(key), null, bytes.form());
+    Bytes first = bytes.parse(key);
+    flags.checkFirstKey(first);
+    KeyRange range = keys.range(first, null, bytes.form());
+    boolean previous = flags.showsPrevious();
     WriteOptions write = fences.writeOptions();
     DeleteResult result;
     try (PalisadeClient client = Connection.open(options)) {

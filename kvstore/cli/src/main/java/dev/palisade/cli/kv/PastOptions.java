@@ -9,6 +9,9 @@ import picocli.CommandLine.Option;
 
 /** The options that name a moment. */
 public final class PastOptions {
+  /** The revision of a cluster before its first write. */
+  private static final long EMPTY_REVISION = 1;
+
   @Option(
       names = "--at-time",
       paramLabel = "TIME",
@@ -42,6 +45,20 @@ public final class PastOptions {
     return Optional.ofNullable(time)
         .filter(GivenTime::isRelative)
         .map(given -> "--at-time " + given.hlc().instant());
+  }
+
+  /**
+   * Refuses a time before the cluster's first write. It is most likely mistyped, and its state has
+   * no keys.
+   *
+   * @param revisionAtTime the revision that the moment turned out to have
+   */
+  public void requireTimeAfterFirstWrite(long revisionAtTime) {
+    if (time != null && revisionAtTime <= EMPTY_REVISION) {
+      throw new IllegalArgumentException(
+          "%s is before the cluster's first write; check --at-time, or name the empty store with --at-revision %d"
+              .formatted(time.hlc().instant(), EMPTY_REVISION));
+    }
   }
 
   /** Reads that moment, or the newest. */

@@ -44,7 +44,7 @@ import picocli.CommandLine.TypeConversionException;
       "",
       "After its arguments, an operation takes flags of its command: put takes --lease, --prev-kv,"
           + " --ignore-lease and, with the value \"\", --ignore-value. get and del take --prefix,"
-          + " --from-key and --to; deletions take --prev-kv; reads take --rev and the flags that sort,"
+          + " --from-key and --to; deletions take --prev-kv and --allow-empty; reads take --rev and the flags that sort,"
           + " filter, limit and count.",
       "",
       "Put words with spaces or ; into 'single' or \"double\" quotes; double quotes allow the"

@@ -9,10 +9,9 @@ import dev.palisade.cli.output.BytesText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.client.PalisadeException;
 import java.io.PrintStream;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,12 +27,9 @@ import tools.jackson.core.json.JsonFactory;
       "Print all keys, or those with a prefix, as JSON lines of one revision.",
       "",
       "Each line has the fields key and value. Bytes that are not UTF-8 are in key_base64 or"
-          + " value_base64 instead. A key with a lease also has the field lease."
+          + " value_base64 instead. A key with a lease also has the field lease. The field export marks the first and the last line, so that 'palisade import' refuses an export that is cut off."
     })
 public final class ExportCommand implements Callable<Integer> {
-  /** The field of the last line of an export that failed midway. */
-  static final String FAILED = "export_failed";
-
   private final GlobalOptions options;
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keys that begin with this.")
@@ -58,15 +54,17 @@ public final class ExportCommand implements Callable<Integer> {
         JsonGenerator lines = factory.createGenerator(ObjectWriteContext.empty(), out)) {
       Pages pages =
           new Pages(client, Bytes.wrap(BytesText.ESCAPED.parse(prefix)), past.readOptions());
-      try {
-        while (pages.hasNext() && (progress.keys() % 1_024 != 0 || !out.checkError())) {
-          write(pages.next(), lines);
-          progress.next();
-        }
-      } catch (CompletionException | PalisadeException e) {
-        // Otherwise the lines so far would look like a whole export.
-        lines.writeStartObject().writeBooleanProperty(FAILED, true).writeEndObject().writeRaw('\n');
-        throw e;
+      past.requireTimeAfterFirstWrite(pages.revision());
+      if (!pages.hasNext()) {
+        lines.writeStartObject().writeStringProperty("key", "");
+        endLine(ExportMark.EMPTY, lines);
+      }
+      while (pages.hasNext() && (progress.keys() % 1_024 != 0 || !out.checkError())) {
+        KeyValue pair = pages.next();
+        ExportMark mark = markOf(progress.keys() == 0, !pages.hasNext());
+        write(pair, lines);
+        endLine(mark, lines);
+        progress.next();
       }
       lines.flush();
       if (out.checkError()) {
@@ -77,12 +75,25 @@ public final class ExportCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  private static @Nullable ExportMark markOf(boolean isFirst, boolean isLast) {
+    if (isFirst == isLast) {
+      return null;
+    }
+    return isFirst ? ExportMark.FIRST : ExportMark.LAST;
+  }
+
   private static void write(KeyValue pair, JsonGenerator line) {
     line.writeStartObject();
     write("key", pair.key().toByteArray(), line);
     write("value", pair.value().toByteArray(), line);
     if (pair.lease() != 0) {
       line.writeStringProperty("lease", Long.toString(pair.lease())); // jq would round a number.
+    }
+  }
+
+  private static void endLine(@Nullable ExportMark mark, JsonGenerator line) {
+    if (mark != null) {
+      line.writeStringProperty(ExportMark.FIELD, mark.text());
     }
     line.writeEndObject().writeRaw('\n');
   }

@@ -172,11 +172,20 @@ public final class ImportCommand implements Callable<Integer> {
           progress.next();
         };
     if (name.equals("-")) {
-      PairReader.read(options.environment().in(), "standard input", encoding, filter, this::warn);
+      read(options.environment().in(), "standard input", filter);
       return;
     }
     try (InputStream in = new FileInputStream(options.environment().path(name).toFile())) {
-      PairReader.read(in, name, encoding, filter, this::warn);
+      read(in, name, filter);
+    }
+  }
+
+  private void read(InputStream in, String source, Consumer<Pair> each) throws IOException {
+    boolean hasContent = PairReader.read(in, source, encoding, each, this::warn);
+    if (!hasContent && !rules.allowsEmpty()) {
+      throw new CommandFailed(
+          ExitCode.ERROR,
+          source + " is empty, as after a failed export; export it again, or give --allow-empty");
     }
   }
 

@@ -16,11 +16,16 @@ final class ImportRules {
 
   @Option(
       names = "--allow-empty",
-      description = "With --overwrite, let a dump of etcd that has no values empty existing ones.")
+      description =
+          "Accept an empty input. With --overwrite, also let a dump of etcd that has no values empty existing ones.")
   private boolean allowsEmpty;
 
   boolean overwrites() {
     return overwrites;
+  }
+
+  boolean allowsEmpty() {
+    return allowsEmpty;
   }
 
   boolean leavesOut(Pair pair) {

@@ -34,6 +34,10 @@ final class PairReader {
                   .build())
           .build();
   private static final Set<String> TEXTS = Set.of("key", "key_base64", "value", "value_base64");
+
+  /** Releases up to 0.5.0 end an export that failed midway with a line that has this field. */
+  private static final String EXPORT_FAILED = "export_failed";
+
   private static final Set<String> MARKS =
       Set.of(
           "lease",
@@ -46,7 +50,8 @@ final class PairReader {
           "mod_revision",
           "createRevision",
           "modRevision",
-          ExportCommand.FAILED);
+          ExportMark.FIELD,
+          EXPORT_FAILED);
 
   private final String source;
   private final JsonParser parser;
@@ -61,6 +66,10 @@ final class PairReader {
   private int line = 1;
 
   private long pairs;
+  private boolean isBlank = true;
+
+  /** How many exports have shown their first line, but not their last. Lines may be reordered. */
+  private long unfinishedExports;
 
   private PairReader(
       String source,
@@ -82,9 +91,10 @@ final class PairReader {
    * @param source names the input in messages
    * @param encoding of keys and values; null if the input must show it
    * @param warnings is told, maybe repeatedly, what the input lacks or what of it is dropped
+   * @return false if the input is blank, as the output of a failed export is
    * @throws CommandFailed with the number of the bad line
    */
-  static void read(
+  static boolean read(
       InputStream in,
       String source,
       @Nullable Encoding encoding,
@@ -94,9 +104,10 @@ final class PairReader {
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), unpacked(in))) {
       PairReader reader = new PairReader(source, parser, encoding, each, warnings);
       reader.readAll();
-      if (reader.pairs == 0) {
+      if (reader.pairs == 0 && !reader.isBlank) {
         warnings.accept(source + " has no keys");
       }
+      return !reader.isBlank;
     } catch (EOFException e) {
       throw new IOException("cannot read " + source + ": it is cut off", e);
     } catch (JacksonException e) {
@@ -116,6 +127,7 @@ final class PairReader {
   private void readAll() {
     try {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        isBlank = false;
         if (token == JsonToken.START_ARRAY) {
           readArray(this::addElement);
         } else {
@@ -123,6 +135,10 @@ final class PairReader {
         }
       }
       filtered.flush();
+      if (unfinishedExports > 0) {
+        throw bad(
+            "the export is cut off, because its last line is missing; copy or export it again, or if a filter drops that key on purpose, add jq's del(.export) to it");
+      }
     } catch (JacksonException e) {
       if (!parser.streamReadContext().inObject()) {
         line = (e.getLocation() == null ? parser.currentLocation() : e.getLocation()).getLineNr();
@@ -146,8 +162,10 @@ final class PairReader {
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         readField(name, parser.nextToken(), fields);
       }
-      element.accept(fields);
-      pairs++;
+      if (countMark(fields)) {
+        element.accept(fields);
+        pairs++;
+      }
     }
   }
 
@@ -173,10 +191,21 @@ final class PairReader {
       warnings.accept("etcd has more keys than etcdctl printed; leave out its --limit");
     }
     dump.flush();
-    if (!isDump || TEXTS.stream().anyMatch(fields::has)) {
+    if ((!isDump || TEXTS.stream().anyMatch(fields::has)) && countMark(fields)) {
       addLine(fields);
       pairs++;
     }
+  }
+
+  /** Counts the mark of an export, if the object has one. Returns whether the object is a pair. */
+  private boolean countMark(PairFields fields) {
+    ExportMark mark = ExportMark.parse(fields.text(ExportMark.FIELD)).orElse(null);
+    if (mark == ExportMark.FIRST) {
+      unfinishedExports++;
+    } else if (mark == ExportMark.LAST) {
+      unfinishedExports--;
+    }
+    return mark != ExportMark.EMPTY;
   }
 
   private PairFields beginObject() {
@@ -214,7 +243,7 @@ final class PairReader {
   }
 
   private void addLine(PairFields fields) {
-    if (fields.has(ExportCommand.FAILED)) {
+    if (fields.has(EXPORT_FAILED)) {
       throw bad("it is cut off, because its export failed; export it again");
     }
     if (fields.has("flags")) {

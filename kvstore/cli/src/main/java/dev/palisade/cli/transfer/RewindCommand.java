@@ -40,12 +40,9 @@ import picocli.CommandLine.Parameters;
           + " lease, and keys that somebody changes meanwhile; for those it exits with 3."
     })
 public final class RewindCommand implements Callable<Integer> {
-  /** The revision of a cluster before its first write. */
-  private static final long EMPTY_REVISION = 1;
-
   private final GlobalOptions options;
 
-  @Parameters(paramLabel = "PREFIX", description = "Keys that begin with this; '' for all.")
+  @Parameters(paramLabel = "PREFIX", description = "Keys that begin with this.")
   private String prefixText = "";
 
   @Option(
@@ -66,6 +63,9 @@ public final class RewindCommand implements Callable<Integer> {
       names = "--allow-foreign",
       description = "Accept a moment of the archive that is not in this cluster's past.")
   private boolean allowsForeign;
+
+  @Option(names = "--allow-empty", description = "Accept an empty PREFIX, and rewind all keys.")
+  private boolean allowsEmpty;
 
   @Option(names = "--keep-new", description = "Do not delete keys that were created since.")
   private boolean keepsNew;
@@ -92,25 +92,21 @@ public final class RewindCommand implements Callable<Integer> {
                 () ->
                     new IllegalArgumentException(
                         "name the moment with --at-time or --at-revision"));
-    Bytes prefix = Bytes.wrap((isHex ? BytesText.HEX : BytesText.ESCAPED).parse(prefixText));
-    if (isExact && prefix.isEmpty()) {
-      throw new IllegalArgumentException("--exact needs a key; leave it out to rewind all keys");
-    }
+    Bytes prefix = prefix();
     KeyRange range = isExact ? KeyRange.key(prefix) : Pages.below(prefix);
     try (PalisadeClient client = Connection.open(options);
         Scratch scratch = new Scratch(options)) {
       RewindPlan plan = new RewindPlan(scratch.resolve("changes"), keepsNew, mostShown, isExact);
-      long revision;
       if (archive == null) {
         Pages earlier = history(client, range);
-        revision = earlier.revision();
+        past.requireTimeAfterFirstWrite(earlier.revision());
         plan.compare(
             Iterators.transform(earlier, Pair::of),
             new Pages(client, range, ReadOptions.linearizable()));
       } else {
         StateBuilder state = StateBuilder.in(scratch.resolve("state"));
         try (NamedArchive named = new NamedArchive(options, archive, keyFile)) {
-          revision = named.restoreKeys(point, state).revision();
+          past.requireTimeAfterFirstWrite(named.restoreKeys(point, state).revision());
         }
         try (RocksStore store = RocksStore.view(state.database());
             StoredKeys keys = new StoredKeys(store, prefix.toByteArray())) {
@@ -132,7 +128,7 @@ public final class RewindCommand implements Callable<Integer> {
               new Pages(client, range, ReadOptions.linearizable()));
         }
       }
-      show(plan, revision);
+      show(plan);
       plan.check(new Preflight(client, fences.tokens(), options::warn));
       if (yes) {
         plan.requirePossible();
@@ -145,17 +141,24 @@ public final class RewindCommand implements Callable<Integer> {
     }
   }
 
-  private void show(RewindPlan plan, long revision) {
+  private Bytes prefix() {
+    Bytes prefix = Bytes.wrap((isHex ? BytesText.HEX : BytesText.ESCAPED).parse(prefixText));
+    if (prefix.isEmpty() && isExact) {
+      throw new IllegalArgumentException("--exact needs a key, but the key is empty");
+    }
+    if (prefix.isEmpty() && !allowsEmpty) {
+      throw new IllegalArgumentException(
+          "the prefix is empty, so nothing was changed; name a prefix, or add --allow-empty to rewind all keys");
+    }
+    return prefix;
+  }
+
+  private void show(RewindPlan plan) {
     if (!options.wantsJson()) {
       options.show(plan::json, plan::text);
     }
     past.repeatableOption()
         .ifPresent(same -> options.note("to name this moment again, give " + same));
-    if (revision <= EMPTY_REVISION && plan.size() > 0) {
-      options.warn(
-          "this moment is before the cluster began to hold data, so the rewind deletes "
-              + (isExact ? "the key" : "every key of the prefix that has no lease"));
-    }
   }
 
   private static void requireOwnPast(Ancestry ancestry) {

@@ -47,11 +47,6 @@ public record TxnLanguage(
   private static final Pattern OF_FENCE =
       Pattern.compile("\\s*(live|free)" + PARENTHESES, Pattern.DOTALL);
 
-  private static final class DeleteFlags {
-    @Option(names = {"--previous", "--prev-kv"})
-    private boolean previous;
-  }
-
   private static final class GrantFlags {
     @Option(names = "--holder")
     private String holder = "";
@@ -148,7 +143,7 @@ public record TxnLanguage(
               ? new Operation.Get(words.required("KEY").bytes(form))
               : range(verb, words);
       case "range" -> range(verb, words);
-      case "del", "del-range" -> delete(verb, words);
+      case "del", "del-range" -> delete(statement, words);
       case "grant" -> grant(words);
       case "check" -> new Operation.Check(words.name("FENCE"));
       case "release" -> new Operation.Release(tokens.apply(words.name("NAME:TOKEN")));
@@ -194,10 +189,12 @@ public record TxnLanguage(
     return new Operation.Range(verb, keys, flags, past.revision);
   }
 
-  private static Operation delete(String verb, OperationWords words) {
+  private Operation delete(List<Words.Word> statement, OperationWords words) {
+    String verb = statement.getFirst().keyword();
     DeleteFlags flags = new DeleteFlags();
     KeyRange keys = verb.equals("del") ? words.keys(flags) : words.between(flags);
-    return new Operation.Delete(verb, keys, flags.previous);
+    flags.checkFirstKey(statement.get(1).bytes(form));
+    return new Operation.Delete(verb, keys, flags.showsPrevious());
   }
 
   private static Operation grant(OperationWords words) {

@@ -21,6 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PairReaderTest {
   private static final String LINES = "{'key':'ä','value':'1'}\n{'key_base64':'Yg==','value':''}\n";
+  private static final String FIRST = "{'key':'a','value':'1','export':'first'}";
+  private static final String MIDDLE = "{'key':'b','value':'2'}";
+  private static final String LAST = "{'key':'c','value':'3','export':'last'}";
+  private static final String EMPTY = "{'key':'','export':'empty'}";
   private static final List<Pair> PAIRS =
       List.of(
           new Pair(Bytes.of("ä"), Bytes.of("1"), false),
@@ -88,6 +92,38 @@ class PairReaderTest {
   }
 
   @Test
+  void anExportThatIsCutAnywhereIsRefused() throws IOException {
+    byte[] whole = bytes(String.join("\n", FIRST, MIDDLE, LAST));
+
+    assertThat(read(whole)).hasSize(3);
+    for (int length = 1; length < whole.length; length++) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> read(cut), "%d bytes", length).hasMessageContaining("input, line");
+    }
+  }
+
+  @Test
+  void exportsMayBeJoinedAndSortedButEachNeedsItsLastLine() throws IOException {
+    assertThat(read(bytes(FIRST + LAST + EMPTY + FIRST + MIDDLE + LAST))).hasSize(5);
+    assertThat(read(bytes(LAST + MIDDLE + FIRST))).hasSize(3);
+    assertThatThrownBy(() -> read(bytes(FIRST + MIDDLE + FIRST + LAST)))
+        .hasMessageContaining("cut off");
+    assertThatThrownBy(() -> read(bytes("[" + FIRST + "," + MIDDLE + "]"), Encoding.text))
+        .hasMessageContaining("cut off");
+  }
+
+  @Test
+  void aBlankInputDiffersFromOneThatSaysItHasNoKeys() throws IOException {
+    for (byte[] blank : List.of(bytes(""), bytes("\r\n"), gzip(bytes("")))) {
+      assertThat(hasContent(blank)).isFalse();
+    }
+    for (String withoutKeys : List.of(EMPTY, "[]", "{'header':{}}")) {
+      assertThat(hasContent(bytes(withoutKeys))).isTrue();
+      assertThat(read(bytes(withoutKeys))).isEmpty();
+    }
+  }
+
+  @Test
   void wordsThatAreBase64TooStayText() throws IOException {
     String unclear = "{'key':'app/mode','mod_revision':2,'value':'fast'}";
     Pair text = new Pair(Bytes.of("app/mode"), Bytes.of("fast"), false);
@@ -144,6 +180,10 @@ class PairReaderTest {
       out.write(plain);
     }
     return packed.toByteArray();
+  }
+
+  private boolean hasContent(byte[] input) throws IOException {
+    return PairReader.read(new ByteArrayInputStream(input), "input", null, _ -> {}, warnings::add);
   }
 
   private List<Pair> read(byte[] input) throws IOException {
