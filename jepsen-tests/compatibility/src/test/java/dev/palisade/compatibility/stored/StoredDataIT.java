@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -81,8 +82,8 @@ class StoredDataIT {
     try (OpenedCopy node =
         OpenedCopy.of(today, release, source, Long.parseLong(lines.getFirst()))) {
       if (source == Source.DATA_FOLDER && release.has(Fixture.EXPORT)) {
-        assertThat(today.asAdmin(node.address(), "export").lines())
-            .isEqualTo(release.read(Fixture.EXPORT));
+        assertThat(withoutMarks(today.asAdmin(node.address(), "export").lines()))
+            .isEqualTo(withoutMarks(release.read(Fixture.EXPORT).stream()));
       }
       assertAnswers(node, release, source.answersFile());
     }
@@ -144,11 +145,16 @@ class StoredDataIT {
     try (OpenedCopy node = OpenedCopy.empty(today, release)) {
       today.asAdmin(node.address(), "import keys.jsonl");
 
-      assertThat(today.asAdmin(node.address(), "export").lines())
-          .isEqualTo(exported.stream().filter(line -> !line.contains("\"lease\":")).toList())
+      assertThat(withoutMarks(today.asAdmin(node.address(), "export").lines()))
+          .isEqualTo(withoutMarks(exported.stream().filter(line -> !line.contains("\"lease\":"))))
           .hasSizeLessThan(exported.size())
           .anyMatch(line -> line.contains("key_base64") && line.contains("value_base64"));
     }
+  }
+
+  /** Releases up to 0.5.0 do not mark the first and the last line of an export. */
+  private static List<String> withoutMarks(Stream<String> export) {
+    return export.map(line -> line.replaceFirst(",\"export\":\"(first|last)\"}$", "}")).toList();
   }
 
   @ParameterizedTest(name = "{0}")
