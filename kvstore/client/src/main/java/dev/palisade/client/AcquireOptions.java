@@ -115,7 +115,7 @@ public final class AcquireOptions {
   /**
    * Takes the lock that {@code etcdctl lock} and the files for Python, Go and Node take, in place
    * of the native lock of that name. The two kinds do not exclude each other. A write with its
-   * token proves the lock's key, as {@link Fences#protectByLockRevision(String, String)} demands.
+   * token proves the lock's key, as {@link Fences#protectByLock(String, String)} demands.
    *
    * @throws IllegalArgumentException together with {@link #shared} or {@link #permits(long, long)}
    */

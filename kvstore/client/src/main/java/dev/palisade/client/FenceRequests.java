@@ -109,6 +109,22 @@ final class FenceRequests {
             .build());
   }
 
+  static Request<Long> replaceProtection(Bytes prefix, String fence, List<FenceToken> tokens) {
+    return protect(replacing(prefix, tokens).setFence(Utf8.checked("fence name", fence)).build());
+  }
+
+  static Request<Long> replaceProtectionByLock(
+      Bytes prefix, Bytes lockKey, List<FenceToken> tokens) {
+    return protect(replacing(prefix, tokens).setLockKey(checked(lockKey)).build());
+  }
+
+  private static ProtectRequest.Builder replacing(Bytes prefix, List<FenceToken> tokens) {
+    return ProtectRequest.newBuilder()
+        .setPrefix(prefix.content())
+        .setReplace(true)
+        .addAllGuards(tokens.stream().map(KvRequests::guard).toList());
+  }
+
   private static ByteString checked(Bytes lockKey) {
     if (lockKey.content().isEmpty()) {
       throw new IllegalArgumentException("the key of the lock is empty; give 1 to 4,096 bytes");

@@ -24,10 +24,12 @@ public final class Fences {
 
   /**
    * Grants a token that is higher than all earlier ones of this fence. From then on, the store
-   * refuses writes with earlier tokens.
+   * refuses writes with earlier tokens. It replaces another grant, but takes no lock from its
+   * holder.
    *
    * @param fence 1 to 256 bytes of UTF-8
    * @param holder free text of up to 256 bytes; refusals show it as evidence
+   * @throws FencedException with reason HELD, if a client holds the lock of this name
    */
   public FenceToken grant(String fence, String holder) {
     return calls.await(FenceRequests.grant(grantOf(fence, holder).build()));
@@ -35,6 +37,15 @@ public final class Fences {
 
   public CompletableFuture<FenceToken> grantAsync(String fence, String holder) {
     return calls.start(FenceRequests.grant(grantOf(fence, holder).build()));
+  }
+
+  /**
+   * As {@link #grant}, but it also takes the lock of this name from its holders. The store refuses
+   * their tokens at once, although they may believe that they still hold it. Those who wait keep
+   * waiting until the new token is released. Needs the verb {@code fence.release} too.
+   */
+  public FenceToken forceGrant(String fence, String holder) {
+    return calls.await(FenceRequests.grant(grantOf(fence, holder).setForce(true).build()));
   }
 
   /**
@@ -56,7 +67,7 @@ public final class Fences {
    * the same moment on.
    *
    * @param parent a live token of another fence
-   * @throws FencedException if the parent is not live
+   * @throws FencedException if the parent is not live, or a client holds the lock of this name
    */
   public FenceToken grantChild(FenceToken parent, String fence, String holder) {
     return calls.await(FenceRequests.grant(childOf(parent, fence, holder)));
@@ -142,7 +153,8 @@ public final class Fences {
 
   /**
    * Protects a prefix: from then on, every write below it must carry a live token of the fence.
-   * Returns the revision.
+   * That of a {@linkplain AcquireOptions#shared shared} holder does not count. Returns the
+   * revision.
    *
    * @param prefix 1 to 4,096 bytes
    */
@@ -163,11 +175,8 @@ public final class Fences {
    * itself, or keys with a lease directly below it and a slash, of which the oldest is the
    * holder's. Without any of these, keys after several slashes count. Every write below the prefix
    * must then be in a transaction that {@linkplain Txn#ifCreateRevisionEquals(Bytes, long)
-   * compares} the create or mod revision of the holder's key; before feature level 5, in a
-   * {@linkplain Txn#whole whole} one. Returns the revision.
-   *
-   * <p>The value of {@code lockKey} itself counts as a proof too, although it can repeat. Prefer
-   * {@link #protectByLockRevision(Bytes, Bytes)}.
+   * compares} the create or mod revision of the holder's key. A value proves nothing, nor does the
+   * create revision of {@code lockKey} itself once it is overwritten. Returns the revision.
    */
   public long protectByLock(Bytes prefix, Bytes lockKey) {
     return calls.await(FenceRequests.protectByLock(prefix, lockKey));
@@ -182,8 +191,8 @@ public final class Fences {
   }
 
   /**
-   * Like {@link #protectByLock(Bytes, Bytes)}, but no value proves the lock. If this lock protects
-   * the prefix already, it requires a revision from now on. Needs feature level 14.
+   * The same as {@link #protectByLock(Bytes, Bytes)}. It differs only on a cluster at feature level
+   * 14 or 15, where that one also accepts a value.
    */
   public long protectByLockRevision(Bytes prefix, Bytes lockKey) {
     try {
@@ -199,7 +208,9 @@ public final class Fences {
     return protectByLockRevision(Bytes.of(prefix), Bytes.of(lockKey));
   }
 
-  /** Those of the {@link #lockProtections} that require a revision. */
+  /**
+   * Those of the {@link #lockProtections} that require a revision: all, from feature level 16 on.
+   */
   public List<LockProtection> lockRevisionProtections(ReadOptions options) {
     return protections(options, Protection::getRequiresRevision);
   }
@@ -222,6 +233,24 @@ public final class Fences {
       after = WireResults.fences(page);
     }
     return all;
+  }
+
+  /**
+   * Lets this fence protect a prefix in place of whatever protects it now. This is one step, so the
+   * prefix is never open. Returns the revision.
+   *
+   * @param tokens a live token of the fence that protects it now, if that has one
+   */
+  public long replaceProtection(Bytes prefix, String fence, List<FenceToken> tokens) {
+    return calls.await(FenceRequests.replaceProtection(prefix, fence, tokens));
+  }
+
+  /**
+   * As {@link #replaceProtection}, but afterwards a {@linkplain #protectByLock(Bytes, Bytes) lock
+   * of keys} protects the prefix.
+   */
+  public long replaceProtectionByLock(Bytes prefix, Bytes lockKey, List<FenceToken> tokens) {
+    return calls.await(FenceRequests.replaceProtectionByLock(prefix, lockKey, tokens));
   }
 
   /**

@@ -3,8 +3,8 @@ package dev.palisade.client;
 import java.util.Optional;
 
 /**
- * A write below a protected prefix has no token of its fence, or is not from the holder of its
- * lock.
+ * A write below a protected prefix has no token of its fence, or only a reader's, or is not from
+ * the holder of its lock.
  */
 public final class UnguardedException extends RefusedException {
   private static final long serialVersionUID = 1L;

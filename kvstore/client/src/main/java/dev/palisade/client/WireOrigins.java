@@ -199,6 +199,7 @@ final class WireOrigins {
       case TXN -> addTokens(operation.getTxnBuilder(), tokens);
       case FENCED_REVOKE ->
           tokens.addAll(operation.getFencedRevokeBuilder().getGuardsBuilderList());
+      case PROTECT -> tokens.addAll(operation.getProtectBuilder().getGuardsBuilderList());
       case UNPROTECT -> tokens.addAll(operation.getUnprotectBuilder().getGuardsBuilderList());
       case RELEASE -> tokens.add(operation.getReleaseBuilder().getGuardBuilder());
       case PROCLAIM -> tokens.add(operation.getProclaimBuilder().getGuardBuilder());

@@ -3,6 +3,7 @@ package dev.palisade.kv.model;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
@@ -33,6 +34,9 @@ final class NaiveFences {
 
   /** Whether the rules of the feature level that drains apply. */
   boolean drains;
+
+  /** Whether only real proofs pass a protection, and only a forced grant takes a lock. */
+  boolean isStrict;
 
   NaiveFences(int most) {
     this.most = most;
@@ -201,19 +205,34 @@ final class NaiveFences {
     return state.released() ? Reason.RELEASED : null;
   }
 
-  /** A write needs the tokens or the locks of all prefixes that it touches. */
-  void checkProtections(KeyRange range, List<Guard> guards, Predicate<LockKeys> holds) {
+  boolean proves(String fence, List<Guard> guards) {
+    return guards.stream()
+        .filter(guard -> guard.fence().equals(fence))
+        .map(locks::holder)
+        .anyMatch(
+            place ->
+                !isStrict
+                    || place == null
+                    || place.acquire.share().mode() != LockShare.Mode.SHARED);
+  }
+
+  /**
+   * A write needs the tokens or the locks of all prefixes that it touches.
+   *
+   * @param spares whether it leaves alone all keys of a lock that cannot be holders
+   */
+  void checkProtections(
+      KeyRange range, List<Guard> guards, Predicate<LockKeys> spares, Predicate<LockKeys> holds) {
     protections.forEach(
         (prefix, fence) -> {
-          if (touches(range, prefix)
-              && guards.stream().noneMatch(guard -> guard.fence().equals(fence))) {
+          if (touches(range, prefix) && !proves(fence, guards)) {
             throw new RefusedException(new Outcome.Unguarded(prefix, prefix, fence));
           }
         });
     lockedPrefixes.forEach(
         (prefix, lock) -> {
           if (touches(range, prefix)
-              && !hasOnlyKeysOfLock(range, lock.key())
+              && !(hasOnlyKeysOfLock(range, lock.key()) && (!isStrict || spares.test(lock)))
               && !holds.test(lock)) {
             throw new RefusedException(new Outcome.NotHolder(prefix, prefix, lock));
           }

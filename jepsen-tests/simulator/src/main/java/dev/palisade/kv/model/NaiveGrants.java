@@ -11,6 +11,7 @@ import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import dev.palisade.kv.state.command.Outcome.Invalid;
+import dev.palisade.kv.state.command.Protector;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,9 @@ final class NaiveGrants {
       throw new NaiveFences.RefusedException(
           new Fenced(Reason.HELD, 0, fences.locks.withLiveHolder(before)));
     }
+    if (!grant.force()) {
+      requireNoHolder(grant.fence());
+    }
     Guard parent = grant.parent();
     if (parent != null) {
       fences.checkGuards(List.of(parent));
@@ -66,6 +70,15 @@ final class NaiveGrants {
             false,
             parent));
     return new Outcome.Granted(token, revisions.hlc(), before);
+  }
+
+  /** Refuses a plain grant of a lock that is held. */
+  void requireNoHolder(String fence) {
+    FenceState state = fences.states.get(fence);
+    if (fences.isStrict && state != null && !fences.locks.holders(fence).isEmpty()) {
+      throw new NaiveFences.RefusedException(
+          new Fenced(Reason.HELD, 0, fences.locks.withLiveHolder(state)));
+    }
   }
 
   Outcome declare(String fence, long mark, long revision) {
@@ -124,6 +137,41 @@ final class NaiveGrants {
     return new Outcome.Protected(revisions.next());
   }
 
+  /** An unprotect and a protect, of which both or none happen. */
+  Outcome replace(byte[] prefix, Protector by, List<Guard> guards, long revision) {
+    fences.checkGuards(guards);
+    refuseIf(by instanceof Protector.Fence(var name) && !fences.states.containsKey(name));
+    String fence = fences.protections.get(prefix);
+    LockKeys lock = fences.lockedPrefixes.get(prefix);
+    if ((by instanceof Protector.Fence(var name) && name.equals(fence))
+        || (by instanceof LockKeys next && lock != null && Arrays.equals(next.key(), lock.key()))) {
+      return new Outcome.Protected(revision);
+    }
+    requireRightToEnd(prefix, guards);
+    fences.protections.remove(prefix);
+    fences.lockedPrefixes.remove(prefix);
+    try {
+      Outcome outcome =
+          switch (by) {
+            case Protector.Fence(var name) -> protect(prefix, name, revision);
+            case LockKeys next -> protectByLock(prefix, new LockKeys(next.key(), true), revision);
+          };
+      fences.raiseMarks(guards, revisions.hlc());
+      return outcome;
+    } catch (NaiveFences.RefusedException noRoom) {
+      fences.protections.compute(prefix, (_, _) -> fence);
+      fences.lockedPrefixes.compute(prefix, (_, _) -> lock);
+      throw noRoom;
+    }
+  }
+
+  private void requireRightToEnd(byte[] prefix, List<Guard> guards) {
+    String fence = fences.protections.get(prefix);
+    if (fence != null && fences.isLive(fence) && !fences.proves(fence, guards)) {
+      throw new NaiveFences.RefusedException(new Outcome.Unguarded(prefix, prefix, fence));
+    }
+  }
+
   private void requireRoom(long addedBytes) {
     fences.noRoomIf(fences.protections.size() + fences.lockedPrefixes.size() >= bounds.fences());
     long bytes = addedBytes;
@@ -148,11 +196,7 @@ final class NaiveGrants {
     fences.checkGuards(guards);
     String fence = fences.protections.get(prefix);
     refuseIf(fence == null && fences.lockedPrefixes.remove(prefix) == null);
-    FenceState state = fence == null ? null : fences.states.get(fence);
-    boolean named = guards.stream().anyMatch(guard -> guard.fence().equals(fence));
-    if (!named && state != null && fences.isLive(state.fence())) {
-      throw new NaiveFences.RefusedException(new Outcome.Unguarded(prefix, prefix, state.fence()));
-    }
+    requireRightToEnd(prefix, guards);
     fences.protections.remove(prefix);
     fences.raiseMarks(guards, revisions.hlc());
     return new Outcome.Unprotected(revisions.next());

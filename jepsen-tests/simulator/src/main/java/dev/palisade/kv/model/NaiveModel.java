@@ -191,6 +191,7 @@ public final class NaiveModel {
     ownership.picksByTime = level >= FeatureLevel.ONE_TRANSACTION;
     ownership.hasSpares = level >= FeatureLevel.SPARE_LEASES;
     fences.drains = level >= FeatureLevel.DRAINING;
+    fences.isStrict = level >= FeatureLevel.SAFE_DEFAULTS;
   }
 
   /** Applies the command of the entry at this index. */
@@ -295,6 +296,8 @@ public final class NaiveModel {
         case Command.Protect(var prefix, var fence) -> grants.protect(prefix, fence, revision());
         case Command.ProtectByLock(var prefix, var lock) ->
             grants.protectByLock(prefix, lock, revision());
+        case Command.ReplaceProtection(var prefix, var by, var guards) ->
+            grants.replace(prefix, by, guards, revision());
         case Command.Unprotect(var prefix, var guards) -> grants.unprotect(prefix, guards);
         case Command.OpenSession(var ttlMillis) -> open(id.index(), ttlMillis);
         case Command.CloseSession(var session) -> {
@@ -381,6 +384,7 @@ public final class NaiveModel {
     for (Step.TakeFence take : takes) {
       if (take.lease() == 0) {
         requireMinted(take.fence());
+        grants.requireNoHolder(take.fence());
         fences.makeRoom(take.fence());
       } else {
         ownership.admit(acquireOf(take));

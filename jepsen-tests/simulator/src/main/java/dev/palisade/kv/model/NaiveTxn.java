@@ -1,6 +1,7 @@
 package dev.palisade.kv.model;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.palisade.kv.model.NaiveFences.RefusedException;
 import dev.palisade.kv.state.command.Command;
@@ -126,10 +127,17 @@ final class NaiveTxn {
     allowsTrailingSlash = level >= FeatureLevel.TRAILING_SLASH;
     for (Node node : root.all().toList()) {
       if (node.step instanceof Step.Delete delete) {
-        fences.checkProtections(delete.range(), tokensIn(node.held), lock -> isHolder(node, lock));
+        fences.checkProtections(
+            delete.range(),
+            tokensIn(node.held),
+            lock -> hasOnlyContenders(delete.range(), lock),
+            lock -> isHolder(node, lock));
       } else if (node.step instanceof Step.Put put) {
         fences.checkProtections(
-            KeyRange.ofKey(put.key()), tokensIn(node.held), lock -> isHolder(node, lock));
+            KeyRange.ofKey(put.key()),
+            tokensIn(node.held),
+            lock -> putsContender(put, lock),
+            lock -> isHolder(node, lock));
         requireKeyToKeep(put);
         Long lease = put.lease();
         if (lease != null && lease != 0) {
@@ -137,6 +145,29 @@ final class NaiveTxn {
         }
       }
     }
+  }
+
+  private boolean hasOnlyContenders(KeyRange range, LockKeys lock) {
+    return keys.select(range, before).stream().allMatch(pair -> rankOf(pair, lock.key()) > 0);
+  }
+
+  private boolean putsContender(Step.Put put, LockKeys lock) {
+    KeyValue after =
+        new KeyValue(put.key(), new byte[0], 0, 0, 0, 0, requireNonNullElse(put.lease(), 1L));
+    return hasOnlyContenders(KeyRange.ofKey(put.key()), lock) && rankOf(after, lock.key()) > 0;
+  }
+
+  /** Whether a former holder could meet this condition too. */
+  private boolean isWeak(Condition condition, LockKeys lock) {
+    if (condition instanceof Condition.Number(var range, _, var field, _)
+        && Arrays.equals(range.from(), lock.key())) {
+      KeyValue own = keys.get(lock.key(), before);
+      return fences.isStrict
+          && field == Condition.Field.CREATE_REVISION
+          && own != null
+          && own.version() != 1;
+    }
+    return condition instanceof Condition.Value && (fences.isStrict || lock.requiresRevision());
   }
 
   private boolean isHolder(Node node, LockKeys by) {
@@ -154,7 +185,7 @@ final class NaiveTxn {
             .findFirst();
     return holder.isPresent()
         && node.held.stream()
-            .filter(each -> !(by.requiresRevision() && each instanceof Condition.Value))
+            .filter(each -> !isWeak(each, by))
             .anyMatch(each -> identifies(each, holder.get(), lock));
   }
 

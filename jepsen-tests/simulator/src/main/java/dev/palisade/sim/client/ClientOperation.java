@@ -58,7 +58,8 @@ sealed interface ClientOperation {
             case Command.Grant _ -> Kind.GRANT;
             case Command.Release _ -> Kind.RELEASE;
             case Command.DeclareExternal _ -> Kind.DECLARE_EXTERNAL;
-            case Command.Protect _, Command.ProtectByLock _ -> Kind.PROTECT;
+            case Command.Protect _, Command.ProtectByLock _, Command.ReplaceProtection _ ->
+                Kind.PROTECT;
             case Command.Unprotect _ -> Kind.UNPROTECT;
             case Command.OpenSession _ -> Kind.OPEN_SESSION;
             case Command.CloseSession _, Command.ExpireSessions _ -> Kind.CLOSE_SESSION;

@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.store.Store;
@@ -82,6 +84,7 @@ final class WireRequests {
           Command.Release _,
           Command.DeclareExternal _,
           Command.Protect _,
+          Command.ReplaceProtection _,
           Command.Unprotect _ ->
           fence(command, operation);
     }
@@ -89,12 +92,13 @@ final class WireRequests {
 
   private static void fence(Command command, Operation.Builder operation) {
     switch (command) {
-      case Command.Grant(var fence, var holder, var onlyIfFree, _) ->
+      case Command.Grant(var fence, var holder, var onlyIfFree, _, var force) ->
           operation.setGrant(
               GrantRequest.newBuilder()
                   .setFence(fence)
                   .setHolder(holder)
-                  .setOnlyIfFree(onlyIfFree));
+                  .setOnlyIfFree(onlyIfFree)
+                  .setForce(force));
       case Command.Release(var guard) ->
           operation.setRelease(ReleaseRequest.newBuilder().setGuard(guard(guard)));
       case Command.DeclareExternal(var fence, var mark) ->
@@ -103,6 +107,18 @@ final class WireRequests {
       case Command.Protect(var prefix, var fence) ->
           operation.setProtect(
               ProtectRequest.newBuilder().setPrefix(bytes(prefix)).setFence(fence));
+      case Command.ReplaceProtection(var prefix, var by, var guards) -> {
+        ProtectRequest.Builder replace =
+            operation
+                .getProtectBuilder()
+                .setPrefix(bytes(prefix))
+                .setReplace(true)
+                .addAllGuards(guards(guards));
+        switch (by) {
+          case Protector.Fence(var fence) -> replace.setFence(fence);
+          case LockKeys lock -> replace.setLockKey(bytes(lock.key()));
+        }
+      }
       case Command.Unprotect(var prefix, var guards) ->
           operation.setUnprotect(
               UnprotectRequest.newBuilder().setPrefix(bytes(prefix)).addAllGuards(guards(guards)));

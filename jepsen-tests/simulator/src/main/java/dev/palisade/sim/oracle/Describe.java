@@ -35,12 +35,14 @@ public final class Describe {
       case Command.ProtectByLock(var prefix, var lock) ->
           "protect " + text(prefix) + " by the keys of " + text(lock.key());
       case Command.Compact(var revision) -> "compact at " + revision;
-      case Command.Grant(var fence, var holder, var onlyIfFree, _) ->
-          "grant " + fence + " to " + holder + (onlyIfFree ? " if free" : "");
+      case Command.Grant(var fence, var holder, var onlyIfFree, _, var force) ->
+          (force ? "force " : "grant ") + fence + " to " + holder + (onlyIfFree ? " if free" : "");
       case Command.NoteRefusals(var tokens) -> "note refusals" + of(tokens);
       case Command.Release(var guard) -> "release" + of(List.of(guard));
       case Command.DeclareExternal(var fence, var mark) -> "declare " + fence + " at " + mark;
       case Command.Protect(var prefix, var fence) -> "protect " + text(prefix) + " by " + fence;
+      case Command.ReplaceProtection(var prefix, _, var guards) ->
+          "replace the protection of " + text(prefix) + of(guards);
       case Command.Unprotect(var prefix, var guards) -> "unprotect " + text(prefix) + of(guards);
       case Command.OpenSession _ -> "open a session";
       case Command.CloseSession(var id) -> "close session " + id;

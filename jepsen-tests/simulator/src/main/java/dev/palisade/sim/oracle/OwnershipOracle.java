@@ -231,6 +231,10 @@ public final class OwnershipOracle {
         case Command.Protect protect ->
             protect(protect.prefix(), new Protector.Fence(protect.fence()));
         case Command.ProtectByLock protect -> protect(protect.prefix(), protect.lock());
+        case Command.ReplaceProtection replace -> {
+          required.addAll(replace.guards());
+          protect(replace.prefix(), replace.by());
+        }
         case Command.Unprotect unprotect -> {
           required.addAll(unprotect.guards());
           updates.add(() -> protections.remove(text(unprotect.prefix())));

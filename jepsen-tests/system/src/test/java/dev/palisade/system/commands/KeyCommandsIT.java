@@ -1,7 +1,6 @@
 package dev.palisade.system.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
@@ -338,24 +337,41 @@ class KeyCommandsIT {
   }
 
   @Test
-  void healthNamesAPrefixThatIsProvedByValueUntilItRequiresARevision() {
+  void noValueProvesALockWithOrWithoutTheFlag() {
     assertThat(run("fence", "protect", "weak/", "f", "--require-revision").exitCode())
         .isEqualTo(ExitCode.USAGE);
     ok("fence", "protect", "weak/", "--lock-key", "host");
     ok("put", "host", "a");
     String[] write = {"txn", "--if=value(host) = a", "--then", "put weak/1 x"};
-    ok(write);
-    assertThat(run("health").out()).contains("Writes below 'weak/'", "--require-revision");
-
-    ok("fence", "protect", "weak/", "--lock-key", "host", "--require-revision");
 
     assertThat(run(write).exitCode()).isEqualTo(ExitCode.FENCED);
-    await()
-        .untilAsserted(
-            () -> assertThat(run("health").out()).contains("verdict").doesNotContain("weak/"));
-    assertThat(ok("fence", "list").out()).contains("(lock key host, by revision)");
-    assertThat(ok("fence", "list", "-o", "json").out()).contains("\"requires_revision\": true");
+    assertThat(ok("fence", "list", "-o", "json").out())
+        .contains("\"requires_revision\": true")
+        .doesNotContain("\"requires_revision\": false");
+
+    ok("fence", "protect", "weak/", "--lock-key", "host", "--require-revision");
+    assertThat(run(write).exitCode()).isEqualTo(ExitCode.FENCED);
     ok("fence", "unprotect", "weak/");
+  }
+
+  @Test
+  void aProtectionIsReplacedOnlyOnRequestAndWithTheTokenOfItsHolder() {
+    String token = "mover:" + ok("fence", "grant", "mover").out().strip();
+    ok("fence", "protect", "moved/", "mover");
+
+    assertThat(run("fence", "protect", "moved/", "--lock-key", "moves").err())
+        .contains("--replace");
+    assertThat(
+            run("fence", "protect", "moved/", "--lock-key", "moves", "--fence", token).exitCode())
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(run("fence", "protect", "moved/", "--lock-key", "moves", "--replace").exitCode())
+        .isEqualTo(ExitCode.FENCED);
+    ok("fence", "protect", "moved/", "--lock-key", "moves", "--replace", "--fence", token);
+    assertThat(run("put", "moved/1", "x", "--fence", token).exitCode()).isEqualTo(ExitCode.FENCED);
+
+    ok("fence", "protect", "moved/", "mover", "--replace");
+    ok("put", "moved/1", "x", "--fence", token);
+    ok("fence", "unprotect", "moved/", "--fence", token);
   }
 
   @Test

@@ -93,6 +93,8 @@ public final class Failures {
                   + "'), but the write carries no token of that fence; add --fence "
                   + (unguarded.fence().isEmpty() ? "NAME" : unguarded.fence())
                   + ":TOKEN with the token that your own grant or lock returned before this work began; "
+                  + WireErrors.NO_READER
+                  + "; "
                   + WireErrors.OWN_PROOF,
               Optional.of(
                   Json.object()

@@ -44,7 +44,11 @@ public final class FenceCommand extends ParentCommand {
 
   @Command(
       name = "grant",
-      description = "Mint a token that is higher than all before it. Prints the token.")
+      description = {
+        "Mint a token that is higher than all before it. Prints the token.",
+        "",
+        "It replaces another grant. Exits with 6 if a client holds the lock of this name."
+      })
   void grant(
       @Parameters(paramLabel = "FENCE", description = "Name of the fence.") String fence,
       @Option(
@@ -56,6 +60,10 @@ public final class FenceCommand extends ParentCommand {
       @Option(names = "--if-free", description = "Only if the fence has no live token.")
           boolean ifFree,
       @Option(
+              names = "--force",
+              description = "Also if a client holds the lock of this name: take it away.")
+          boolean force,
+      @Option(
               names = "--parent",
               paramLabel = "NAME:TOKEN",
               description = "A live token of another fence, which the new one cannot outlive.")
@@ -63,13 +71,20 @@ public final class FenceCommand extends ParentCommand {
     if (ifFree && parent != null) {
       throw new IllegalArgumentException("--if-free and --parent cannot be combined");
     }
+    if (force && (ifFree || parent != null)) {
+      throw new IllegalArgumentException("--force cannot be combined with --if-free or --parent");
+    }
     try (PalisadeClient client = Connection.open(options)) {
-      FenceToken token =
-          parent != null
-              ? client.fences().grantChild(parent, fence, holder)
-              : ifFree
-                  ? client.fences().grantIfFree(fence, holder)
-                  : client.fences().grant(fence, holder);
+      FenceToken token;
+      if (parent != null) {
+        token = client.fences().grantChild(parent, fence, holder);
+      } else if (ifFree) {
+        token = client.fences().grantIfFree(fence, holder);
+      } else if (force) {
+        token = client.fences().forceGrant(fence, holder);
+      } else {
+        token = client.fences().grant(fence, holder);
+      }
       options.show(
           () -> Json.object().put("fence", fence).put("token", token.token()).put("holder", holder),
           () -> token.token() + "\n");
@@ -160,27 +175,51 @@ public final class FenceCommand extends ParentCommand {
               names = "--lock-key",
               paramLabel = "KEY",
               description =
-                  "Instead of a fence: the name of an etcd lock or election. A write must compare the create revision of its holder's key.")
+                  "Instead of a fence: the name of an etcd lock or election. A write must compare the create revision of its holder's key, or the mod revision if the lock is one key that is overwritten.")
           @Nullable String lockKey,
       @Option(
               names = "--require-revision",
               description =
-                  "With --lock-key: refuse a write that compares only the value of the lock, which can repeat. Recommended; it also tightens an existing protection.")
+                  "With --lock-key: refuse a value as its proof also while the cluster is being upgraded from 0.5.0. Afterwards it changes nothing.")
           boolean requiresRevision,
+      @Option(
+              names = "--replace",
+              description = "If something else protects the prefix, take its place in one step.")
+          boolean replace,
+      @Option(
+              names = "--fence",
+              paramLabel = "NAME:TOKEN",
+              description =
+                  "With --replace: a live token of the fence that protects the prefix now, if it has one.")
+          @Nullable FenceToken token,
       @Mixin BytesOptions bytes) {
     if (requiresRevision && lockKey == null) {
       throw new CommandFailed(
           ExitCode.USAGE,
           "--require-revision needs --lock-key KEY; with a FENCE, leave it out, since its tokens never repeat");
     }
+    if (token != null && !replace) {
+      throw new CommandFailed(
+          ExitCode.USAGE, "--fence needs --replace; a new protection needs no token");
+    }
+    List<FenceToken> tokens = token == null ? List.of() : List.of(token);
     if (fence != null && lockKey == null) {
-      change(client -> client.fences().protect(bytes.parse(prefix), fence));
-    } else if (fence == null && lockKey != null && !lockKey.isEmpty()) {
+      Bytes keys = bytes.parse(prefix);
       change(
           client ->
-              requiresRevision
-                  ? client.fences().protectByLockRevision(bytes.parse(prefix), bytes.parse(lockKey))
-                  : client.fences().protectByLock(bytes.parse(prefix), bytes.parse(lockKey)));
+              replace
+                  ? client.fences().replaceProtection(keys, fence, tokens)
+                  : client.fences().protect(keys, fence));
+    } else if (fence == null && lockKey != null && !lockKey.isEmpty()) {
+      Bytes keys = bytes.parse(prefix);
+      Bytes lock = bytes.parse(lockKey);
+      if (replace) {
+        change(client -> client.fences().replaceProtectionByLock(keys, lock, tokens));
+      } else if (requiresRevision) {
+        change(client -> client.fences().protectByLockRevision(keys, lock));
+      } else {
+        change(client -> client.fences().protectByLock(keys, lock));
+      }
     } else {
       throw new CommandFailed(ExitCode.USAGE, "give either a FENCE or --lock-key KEY");
     }

@@ -56,11 +56,7 @@ final class FencePrinter {
         Lock lock = lockKeys.get(protection.prefix());
         protections.row(
             bytes.show(protection.prefix()),
-            lock == null
-                ? shown(protection.fence())
-                : "(lock key "
-                    + bytes.show(lock.key)
-                    + (lock.requiresRevision ? ", by revision)" : ")"));
+            lock == null ? shown(protection.fence()) : "(lock key " + bytes.show(lock.key) + ")");
       }
       text.append('\n').append(options.fit(protections));
     }

@@ -106,9 +106,7 @@ final class TopLocks extends TopView {
       String by =
           protection.getLockKey().isEmpty()
               ? ClientText.of(protection.getFenceBytes())
-              : "lock key "
-                  + ClientText.of(protection.getLockKey())
-                  + (protection.getRequiresRevision() ? ", by revision" : "");
+              : "lock key " + ClientText.of(protection.getLockKey());
       RefusedWrite last = each.lastRefused();
       if (last == null) {
         table.row(prefix, by, "-", "-", "-");

@@ -135,7 +135,6 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
       found.add(finding("The load is too high to lose a node", warnings.ofOneNodeLess().stream()));
     }
     found.add(warnings.ofMixedLocks().stream());
-    found.add(warnings.ofProofs().stream());
     return found.stream().flatMap(findings -> findings);
   }
 

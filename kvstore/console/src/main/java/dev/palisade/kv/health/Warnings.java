@@ -68,18 +68,6 @@ public record Warnings(ClusterStatus cluster) {
         .toList();
   }
 
-  /** Names the prefixes below which any node has seen a value as the only proof of a lock. */
-  Optional<Finding> ofProofs() {
-    List<String> prefixes = detailsOf("proved-by-value");
-    return prefixes.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Finding(
-                "A lock is proved by its value",
-                "Writes below %s compare only the value of their lock. If a value repeats, a write from an earlier turn lands. Let the programs compare the revision that their own lock returned, and then repeat 'palisade fence protect' with --require-revision."
-                    .formatted(String.join(", ", prefixes))));
-  }
-
   /** Names the locks that any node has seen in use as a native lock and as an etcd lock. */
   Optional<Finding> ofMixedLocks() {
     List<String> names = detailsOf("mixed-locks");

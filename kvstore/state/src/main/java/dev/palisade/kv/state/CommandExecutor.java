@@ -15,6 +15,7 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Refused;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.fence.Fences;
@@ -25,6 +26,7 @@ import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.KeyWrites;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.LockHolder;
+import dev.palisade.kv.state.keys.Proofs;
 import dev.palisade.kv.state.keys.QuotaCommands;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
@@ -113,7 +115,8 @@ final class CommandExecutor {
     fenceRoom = new FenceRoom(fences, protections, ownership.locks(), drains);
     lockCommands =
         new LockCommands(fences, fenceRoom, ownership.leases(), ownership.locks(), revisions);
-    fenceCommands = new FenceCommands(fences, fenceRoom, protections, lockCommands, revisions);
+    fenceCommands =
+        new FenceCommands(fences, fenceRoom, protections, lockCommands, revisions, membership);
     fenceSteps = new FenceSteps(fenceCommands, lockCommands, revisions);
     liveTokens = new LiveTokens(token -> fences.check(token) == null, lockCommands::liveToken);
     quotaCommands = new QuotaCommands(keyspace);
@@ -268,8 +271,10 @@ final class CommandExecutor {
       case Command.NoteRefusals(var tokens) -> fenceCommands.noteRefusals(tokens);
       case Command.DeclareExternal(var fence, var mark) ->
           fenceCommands.declareExternal(fence, mark);
-      case Command.Protect(var prefix, var fence) -> fenceCommands.protect(prefix, fence);
+      case Command.Protect(var prefix, var fence) ->
+          fenceCommands.protect(prefix, new Protector.Fence(fence));
       case Command.ProtectByLock(var prefix, var lock) -> fenceCommands.protect(prefix, lock);
+      case Command.ReplaceProtection replace -> fenceCommands.replace(replace);
       case Command.Unprotect(var prefix, var guards) -> fenceCommands.unprotect(prefix, guards);
       case Command.OpenSession(var ttlMillis) -> openSession(ttlMillis);
       case Command.CloseSession(var session) -> {
@@ -336,9 +341,14 @@ final class CommandExecutor {
   private Outcome runSteps(Command.Write write, KeyReader reader) {
     Transaction txn = new Transaction(write, reader, liveTokens);
     TxnPath path = txn.path();
-    Refused refusal =
-        txn.runKeySteps(
-            new KeyWrites(keyspace, protections, leased, reader, lock -> holderOf(lock, reader)));
+    Proofs proofs =
+        new Proofs(
+            keyspace,
+            reader,
+            lock -> holderOf(lock, reader),
+            fenceCommands::proves,
+            membership.featureLevel());
+    Refused refusal = txn.runKeySteps(new KeyWrites(keyspace, protections, leased, reader, proofs));
     refusal = refusal != null ? refusal : keyspace.overQuota();
     if (refusal == null && !path.fenceSteps().isEmpty()) {
       refusal = fenceSteps.admit(path.fenceSteps(), newId());

@@ -15,6 +15,8 @@ import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.Revisions;
 import dev.palisade.kv.state.lock.FenceRoom;
 import dev.palisade.kv.state.lock.LockCommands;
+import dev.palisade.kv.state.store.MembershipRow;
+import dev.palisade.raft.FeatureLevel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -27,18 +29,38 @@ final class FenceCommands {
   private final Protections protections;
   private final LockCommands lockCommands;
   private final Revisions revisions;
+  private final MembershipRow membership;
 
   FenceCommands(
       Fences fences,
       FenceRoom room,
       Protections protections,
       LockCommands lockCommands,
-      Revisions revisions) {
+      Revisions revisions,
+      MembershipRow membership) {
     this.fences = fences;
     this.room = room;
     this.protections = protections;
     this.lockCommands = lockCommands;
     this.revisions = revisions;
+    this.membership = membership;
+  }
+
+  private boolean isStrict() {
+    return membership.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+  }
+
+  /**
+   * Whether one of these live tokens passes a protection by this fence. A reader's does not, since
+   * other readers rely on the data. Holders of permits have agreed to work side by side.
+   */
+  boolean proves(String fence, List<Guard> tokens) {
+    for (Guard token : tokens) {
+      if (token.fence().equals(fence) && !(isStrict() && lockCommands.isOfReader(token))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   Outcome grant(Command.Grant grant) {
@@ -57,11 +79,18 @@ final class FenceCommands {
       return new Outcome.Invalid(
           "fence '" + grant.fence() + "' is external: its tokens are issued elsewhere");
     }
-    if (grant.onlyIfFree() && before != null && fences.hasLiveToken(grant.fence())) {
+    if (before != null && yieldsToHolder(grant)) {
       return lockCommands.held(before);
     }
     Refused refusal = grant.parent() == null ? null : refusalOf(grant.fence(), grant.parent());
     return refusal != null ? refusal : room.make(grant.fence());
+  }
+
+  /** The holder of a lock relies on its lease, and does not expect to lose the lock sooner. */
+  private boolean yieldsToHolder(Command.Grant grant) {
+    return grant.onlyIfFree()
+        ? fences.hasLiveToken(grant.fence())
+        : isStrict() && !grant.force() && lockCommands.isHeld(grant.fence());
   }
 
   Outcome.Granted mint(Command.Grant grant) {
@@ -181,47 +210,77 @@ final class FenceCommands {
     return new Outcome.FenceDeleted(true, revisions.next());
   }
 
-  Outcome protect(byte[] prefix, String fence) {
-    if (fences.find(fence) == null) {
-      return new Outcome.Invalid(
-          "there is no fence '"
-              + fence
-              + "'; grant or declare it before it protects "
-              + Keys.show(prefix));
-    }
-    return protect(prefix, new Protector.Fence(fence));
-  }
-
   Outcome protect(byte[] prefix, Protector by) {
+    Refused missing = refusalOfMissingFence(prefix, by);
+    if (missing != null) {
+      return missing;
+    }
     Protector before = protections.protectorOf(prefix);
     if (before == null) {
-      String refusal = protections.refusalOf(prefix, by);
-      if (refusal != null) {
-        return new Outcome.NoRoom(refusal);
-      }
-      protections.protect(prefix, by);
-      return new Outcome.Protected(revisions.next());
+      return set(prefix, by, List.of());
     }
-    if (before instanceof LockKeys old
-        && by instanceof LockKeys lock
-        && Arrays.equals(old.key(), lock.key())) {
+    if (before instanceof LockKeys old && by instanceof LockKeys lock && isSame(old, lock)) {
       // A script that repeats its set-up must not weaken the protection.
       if (old.requiresRevision() || !lock.requiresRevision()) {
         return new Outcome.Protected(revisions.newest());
       }
-      protections.unprotect(prefix);
       protections.protect(prefix, by);
       return new Outcome.Protected(revisions.next());
     }
     // The caller may not be allowed to see the key of a lock.
     String what = before instanceof Protector.Fence(var fence) ? "fence '" + fence + "'" : "a lock";
+    String advice =
+        isStrict()
+            ? "to change that, use 'palisade fence protect --replace'"
+            : "unprotect it first";
     return before.equals(by)
         ? new Outcome.Protected(revisions.newest())
         : new Outcome.Invalid(
-            "prefix " + Keys.show(prefix) + " is protected by " + what + "; unprotect it first");
+            "prefix " + Keys.show(prefix) + " is protected by " + what + "; " + advice);
   }
 
-  /** No guard shows the holder of a lock of keys, so its prefix is released without one. */
+  /** Needs the tokens of {@link #unprotect}, unless it changes nothing. */
+  Outcome replace(Command.ReplaceProtection replace) {
+    byte[] prefix = replace.prefix();
+    Refused refusal = fences.check(replace.guards());
+    refusal = refusal != null ? refusal : refusalOfMissingFence(prefix, replace.by());
+    if (refusal != null) {
+      return refusal;
+    }
+    Protector before = protections.protectorOf(prefix);
+    if (before != null && isSame(before, replace.by())) {
+      return new Outcome.Protected(revisions.newest());
+    }
+    refusal = before == null ? null : refusalOfEnd(prefix, before, replace.guards());
+    return refusal != null ? refusal : set(prefix, replace.by(), replace.guards());
+  }
+
+  private static boolean isSame(Protector one, Protector other) {
+    return one instanceof LockKeys old && other instanceof LockKeys lock
+        ? Arrays.equals(old.key(), lock.key())
+        : one.equals(other);
+  }
+
+  private @Nullable Refused refusalOfMissingFence(byte[] prefix, Protector by) {
+    return by instanceof Protector.Fence(var fence) && fences.find(fence) == null
+        ? new Outcome.Invalid(
+            "there is no fence '"
+                + fence
+                + "'; grant or declare it before it protects "
+                + Keys.show(prefix))
+        : null;
+  }
+
+  private Outcome set(byte[] prefix, Protector by, List<Guard> guards) {
+    String refusal = protections.refusalOf(prefix, by);
+    if (refusal != null) {
+      return new Outcome.NoRoom(refusal);
+    }
+    protections.protect(prefix, by);
+    fences.raiseMarks(guards, revisions.hlc());
+    return new Outcome.Protected(revisions.next());
+  }
+
   Outcome unprotect(byte[] prefix, List<Guard> guards) {
     Outcome refusal = fences.check(guards);
     if (refusal != null) {
@@ -231,15 +290,24 @@ final class FenceCommands {
     if (by == null) {
       return new Outcome.Invalid("prefix " + Keys.show(prefix) + " is not protected");
     }
-    if (by instanceof Protector.Fence(var fence)) {
-      fences.requireExists(fence, prefix);
-      boolean named = guards.stream().anyMatch(guard -> guard.fence().equals(fence));
-      if (!named && fences.hasLiveToken(fence)) {
-        return new Outcome.Unguarded(prefix, prefix, fence);
-      }
+    refusal = refusalOfEnd(prefix, by, guards);
+    if (refusal != null) {
+      return refusal;
     }
     protections.unprotect(prefix);
     fences.raiseMarks(guards, revisions.hlc());
     return new Outcome.Unprotected(revisions.next());
+  }
+
+  /** No guard shows the holder of a lock of keys, so its protection ends without one. */
+  private @Nullable Refused refusalOfEnd(byte[] prefix, Protector by, List<Guard> guards) {
+    if (by instanceof Protector.Fence(var fence)) {
+      fences.requireExists(fence, prefix);
+      boolean named = proves(fence, guards);
+      if (!named && fences.hasLiveToken(fence)) {
+        return new Outcome.Unguarded(prefix, prefix, fence);
+      }
+    }
+    return null;
   }
 }

@@ -178,7 +178,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     var guarding = new CommandExecutor.Guarding(fences, protections, access, foreignLeases);
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
     executor = new CommandExecutor(position, versions, guarding, sessions, ownership, membership);
-    reads = new Reads(store, fences, executor.liveTokens());
+    reads = new Reads(store, fences, executor.liveTokens(), membership::featureLevel);
     epochs.load(store);
     termStarts.load(store);
     clockFaults.load(store);
@@ -401,11 +401,6 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return !history
         .resolve(new Query.At.Hlc(hlc))
         .equals(history.resolve(new Query.At.Hlc(hlc - 1)));
-  }
-
-  /** See {@link Protections#provedByValue}. Any thread. */
-  public List<byte[]> provedByValue() {
-    return protections.provedByValue();
   }
 
   /** The roles and principals after the last command. Any thread. */

@@ -19,6 +19,7 @@ import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
 import dev.palisade.kv.state.keys.Transaction;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 
 /**
@@ -27,7 +28,7 @@ import java.util.function.LongFunction;
  *
  * @param tokens judges tokens, since the rows of a fence do not say who shares its lock
  */
-record Reads(Store store, Fences fences, LiveTokens tokens) {
+record Reads(Store store, Fences fences, LiveTokens tokens, IntSupplier featureLevel) {
 
   /** If the pause throws, a further call with the same query and reader continues the work. */
   Answer answer(Query query, KeyReader reader, Runnable pause) {
@@ -50,7 +51,8 @@ record Reads(Store store, Fences fences, LiveTokens tokens) {
         boolean live = token > 0 && tokens.isLive().test(new Guard(fence, token));
         yield new Answer.FenceChecked(live, state, reader.revision());
       }
-      case Query.ListFences list -> FenceList.page(store, list, reader.revision());
+      case Query.ListFences list ->
+          FenceList.page(store, list, reader.revision(), featureLevel.getAsInt());
       case Query.PastOfFence(var fence) -> {
         FenceHistory history = FenceHistoryRow.read(store, fence);
         List<Long> live =

@@ -69,7 +69,7 @@ public final class StateView implements AutoCloseable {
     this.epochs = epochs.copy(unused);
     keyspace = new Keyspace(snapshot, unused, new RevisionLog(unused));
     past = new RevisionHistory(snapshot, position, epochs);
-    reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens);
+    reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens, this::featureLevel);
   }
 
   /** Creates a view of a store with complete batches, as the state machine writes them. */
@@ -115,14 +115,18 @@ public final class StateView implements AutoCloseable {
 
   /** The first protected prefixes. */
   public List<Query.Protection> protections(int most) {
-    return FenceList.firstProtections(snapshot, most);
+    return FenceList.firstProtections(snapshot, most, featureLevel());
   }
 
   /** Searches for the locks that clients build from keys. */
   public KeyLocks keyLocks() {
+    return new KeyLocks(snapshot, keyspace, featureLevel());
+  }
+
+  private int featureLevel() {
     MembershipRow membership = new MembershipRow(new StateHash(0, 0));
     membership.load(snapshot);
-    return new KeyLocks(snapshot, keyspace, membership.featureLevel());
+    return membership.featureLevel();
   }
 
   /** Prepares to read what an answer has left out, in pieces of this size. */

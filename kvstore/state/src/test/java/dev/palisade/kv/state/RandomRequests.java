@@ -9,6 +9,7 @@ import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.RangeQuery;
@@ -153,11 +154,16 @@ public final class RandomRequests {
               fence,
               "holder " + random.nextInt(3),
               random.nextBoolean(),
-              random.nextInt(3) == 0 ? guard() : null);
+              random.nextInt(3) == 0 ? guard() : null,
+              random.nextInt(3) == 0);
       case 2 -> new Command.Release(guard());
       case 3 ->
           new Command.DeclareExternal(random.nextInt(4) > 0 ? "zk" : fence, random.nextInt(40));
-      case 4 -> new Command.Protect(bytes(pick(PREFIXES)), fence);
+      case 4 ->
+          random.nextInt(3) == 0
+              ? new Command.ReplaceProtection(
+                  bytes(pick(PREFIXES)), new Protector.Fence(fence), guards())
+              : new Command.Protect(bytes(pick(PREFIXES)), fence);
       case 5 -> new Command.NoteRefusals(list(2, this::guard));
       default -> new Command.Unprotect(bytes(pick(PREFIXES)), guards());
     };

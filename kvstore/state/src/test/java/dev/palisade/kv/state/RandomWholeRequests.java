@@ -45,7 +45,13 @@ public final class RandomWholeRequests {
       case 0 ->
           new Command.ProtectByLock(
               bytes(parts.pick(PREFIXES)), new LockKeys(bytes(parts.pick(LOCKS)), index % 3 == 0));
-      case 1 -> new Command.Unprotect(bytes(parts.pick(PREFIXES)), parts.guards());
+      case 1 ->
+          index % 3 == 0
+              ? new Command.ReplaceProtection(
+                  bytes(parts.pick(PREFIXES)),
+                  new LockKeys(bytes(parts.pick(LOCKS)), true),
+                  parts.guards())
+              : new Command.Unprotect(bytes(parts.pick(PREFIXES)), parts.guards());
       case 2 -> new Command.GrantLeaseAs(CHOSEN[random.nextInt(CHOSEN.length)], 5);
       case 3 -> new Command.GrantLeaseAs(index + random.nextInt(6), 5);
       case 4, 5 -> expiry();

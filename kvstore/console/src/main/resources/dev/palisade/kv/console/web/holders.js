@@ -55,5 +55,5 @@ export function Protections({ answer }) {
           h(Client, lastRefused), ", for ", h("code", { class: "name" }, text(lastRefused.key)),
           ` ${REASONS[lastRefused.reason] ?? ""}`)),
         h("td", { class: "name" }, protection.fence ||
-          `(lock key ${text(protection.lockKey)}${protection.requiresRevision ? ", by revision" : ""})`)))));
+          `(lock key ${text(protection.lockKey)})`)))));
 }

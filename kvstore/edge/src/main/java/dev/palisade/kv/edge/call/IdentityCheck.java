@@ -182,6 +182,7 @@ public final class IdentityCheck {
       case FENCED_REVOKE -> operation.getFencedRevoke().getGuardsList();
       case GRANT -> List.of(operation.getGrant().getParent());
       case RELEASE -> List.of(operation.getRelease().getGuard());
+      case PROTECT -> operation.getProtect().getGuardsList();
       case UNPROTECT -> operation.getUnprotect().getGuardsList();
       case PROCLAIM -> List.of(operation.getProclaim().getGuard());
       default -> List.of();

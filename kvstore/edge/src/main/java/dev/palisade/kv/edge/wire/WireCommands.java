@@ -7,6 +7,7 @@ import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Request;
@@ -165,11 +166,15 @@ public final class WireCommands {
   }
 
   private static Command grant(GrantRequest grant) {
+    if (grant.getForce() && grant.getOnlyIfFree()) {
+      throw new IllegalArgumentException("force and only_if_free are both set; give one of them");
+    }
     return new Command.Grant(
         grant.getFence(),
         grant.getHolder(),
         grant.getOnlyIfFree(),
-        grant.hasParent() ? guard(grant.getParent()) : null);
+        grant.hasParent() ? guard(grant.getParent()) : null,
+        grant.getForce());
   }
 
   private static Command put(PutRequest put) {
@@ -190,21 +195,35 @@ public final class WireCommands {
 
   private static Command protect(ProtectRequest protect) {
     byte[] prefix = protect.getPrefix().toByteArray();
+    Protector by = protectorOf(protect);
+    if (protect.getReplace()) {
+      return new Command.ReplaceProtection(prefix, by, guards(protect.getGuardsList()));
+    }
+    if (protect.getGuardsCount() > 0) {
+      throw new IllegalArgumentException(
+          "guards are set without replace; set it, or leave them out");
+    }
+    return switch (by) {
+      case Protector.Fence(var fence) -> new Command.Protect(prefix, fence);
+      case LockKeys lock -> new Command.ProtectByLock(prefix, lock);
+    };
+  }
+
+  private static Protector protectorOf(ProtectRequest protect) {
     if (!protect.getRevisionLockKey().isEmpty()) {
       if (!protect.getFence().isEmpty() || !protect.getLockKey().isEmpty()) {
         throw new IllegalArgumentException(
             "revision_lock_key is set beside fence or lock_key; give one of them");
       }
-      return new Command.ProtectByLock(
-          prefix, new LockKeys(protect.getRevisionLockKey().toByteArray(), true));
+      return new LockKeys(protect.getRevisionLockKey().toByteArray(), true);
     }
     if (protect.getLockKey().isEmpty()) {
-      return new Command.Protect(prefix, protect.getFence());
+      return new Protector.Fence(protect.getFence());
     }
     if (!protect.getFence().isEmpty()) {
       throw new IllegalArgumentException("fence and lock_key are both set; give one of them");
     }
-    return new Command.ProtectByLock(prefix, new LockKeys(protect.getLockKey().toByteArray()));
+    return new LockKeys(protect.getLockKey().toByteArray(), protect.getReplace());
   }
 
   /** The older command where it will do, because every feature level has it. */

@@ -37,6 +37,13 @@ public final class WireErrors {
   /** Ends the advice to prove a lock. */
   public static final String OR_STOP = ", or stop this work";
 
+  /** Explains a refusal of a write that carries a live token. */
+  public static final String NO_READER = "the token of a shared lock proves no write";
+
+  /** Explains a refusal of a write whose compare of the create revision holds. */
+  public static final String IF_OVERWRITTEN =
+      "if the lock is one key that has been overwritten, compare the mod revision of your own put";
+
   /** The shortest pause that a client is asked for after a refusal. */
   public static final long LEAST_RETRY_MILLIS = 20;
 
@@ -56,8 +63,8 @@ public final class WireErrors {
       case Outcome.Unguarded(var key, var prefix, var fence) ->
           refused(
                   ErrorCode.UNGUARDED,
-                  "key %s lies below the protected prefix %s; give the token of fence '%s' that your own grant or lock returned before this work began; %s"
-                      .formatted(show(key), show(prefix), fence, OWN_PROOF))
+                  "key %s lies below the protected prefix %s; give the token of fence '%s' that your own grant or lock returned before this work began; %s; %s"
+                      .formatted(show(key), show(prefix), fence, NO_READER, OWN_PROOF))
               .setUnguarded(
                   UnguardedDetail.newBuilder()
                       .setKey(WireValues.bytes(key))
@@ -121,11 +128,12 @@ public final class WireErrors {
   private static Error notHolder(Outcome.NotHolder refusal) {
     return refused(
             ErrorCode.UNGUARDED,
-            "key %s lies below the protected prefix %s, but the write does not prove the etcd lock %s; write in a transaction that compares the create revision that your own lock returned before this work began%s"
+            "key %s lies below the protected prefix %s, but the write does not prove the etcd lock %s; write in a transaction that compares the create revision that your own lock returned before this work began; %s%s"
                 .formatted(
                     Keys.show(refusal.key()),
                     Keys.show(refusal.prefix()),
                     Keys.show(refusal.lock().key()),
+                    IF_OVERWRITTEN,
                     OR_STOP))
         .setUnguarded(
             UnguardedDetail.newBuilder()

@@ -100,6 +100,13 @@ public final class Writes {
 
   /** The same request in the commands that this feature level has, where they will do. */
   private static Request forLevel(Request request, int level) {
+    if (level < FeatureLevel.SAFE_DEFAULTS
+        && request.command()
+            instanceof Command.Grant(var fence, var holder, var onlyIfFree, var parent, var force)
+        && force) {
+      Command plain = new Command.Grant(fence, holder, onlyIfFree, parent);
+      return new Request(request.once(), plain, request.answer(), request.caller());
+    }
     return level < FeatureLevel.SPARE_LEASES
             && request.command() instanceof Command.SpareAcquire(var acquire, var ttlMillis)
             && ttlMillis == 0

@@ -129,9 +129,14 @@ public final class EtcdErrors {
         "key %s lies below the protected prefix %s"
             .formatted(show(detail.getKey()), show(detail.getPrefix()));
     return detail.getLockKey().isEmpty()
-        ? "%s; write in a transaction that compares %s before this work began; %s"
-            .formatted(what, FenceKeys.compareOf(detail.getFence()), WireErrors.OWN_PROOF)
-        : "%s, but the write does not prove the lock %s; write in a transaction that compares create(\"KEY\") = \"REVISION\", with the revision that your own lock returned before this work began%s"
-            .formatted(what, show(detail.getLockKey()), WireErrors.OR_STOP);
+        ? "%s; write in a transaction that compares %s before this work began; %s; %s"
+            .formatted(
+                what,
+                FenceKeys.compareOf(detail.getFence()),
+                WireErrors.NO_READER,
+                WireErrors.OWN_PROOF)
+        : "%s, but the write does not prove the lock %s; write in a transaction that compares create(\"KEY\") = \"REVISION\", with the revision that your own lock returned before this work began; %s%s"
+            .formatted(
+                what, show(detail.getLockKey()), WireErrors.IF_OVERWRITTEN, WireErrors.OR_STOP);
   }
 }

@@ -46,14 +46,13 @@ final class StatusCalls {
     List<byte[]> mixed =
         MixedLocks.among(keyLocks.get(), state.ownership(), System.currentTimeMillis());
     for (Call call : calls) {
-      StatusResponse warned =
+      call.observer.answer(
           ValueProofs.addedTo(
               call.wantsTerms ? withTerms : status,
-              state.provedByValue(),
+              "mixed-locks",
+              mixed,
               state.policy(),
-              call.caller);
-      call.observer.answer(
-          ValueProofs.addedTo(warned, "mixed-locks", mixed, state.policy(), call.caller));
+              call.caller));
     }
   }
 

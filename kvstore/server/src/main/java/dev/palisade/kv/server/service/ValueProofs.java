@@ -17,12 +17,6 @@ final class ValueProofs {
   private ValueProofs() {}
 
   static StatusResponse addedTo(
-      StatusResponse status, List<byte[]> prefixes, Policy policy, Proof caller) {
-    return addedTo(status, "proved-by-value", prefixes, policy, caller);
-  }
-
-  /** The same for another warning that names keys. */
-  static StatusResponse addedTo(
       StatusResponse status, String check, List<byte[]> prefixes, Policy policy, Proof caller) {
     if (prefixes.isEmpty()) {
       return status;

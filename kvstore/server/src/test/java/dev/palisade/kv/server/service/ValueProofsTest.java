@@ -38,6 +38,7 @@ class ValueProofsTest {
     StatusResponse status =
         ValueProofs.addedTo(
             StatusResponse.getDefaultInstance(),
+            "mixed-locks",
             List.of("payroll/".getBytes(UTF_8), own),
             policy,
             new Proof.Certificate(caller));

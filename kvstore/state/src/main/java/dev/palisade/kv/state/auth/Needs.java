@@ -6,6 +6,8 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
@@ -111,20 +113,20 @@ public final class Needs {
         walk(write.root(), Verb.WRITE);
         guards(write.guards());
       }
-      case Command.Grant(var fence, _, _, var parent) -> {
+      case Command.Grant(var fence, _, _, var parent, var force) -> {
         fence(Verb.FENCE_GRANT, fence);
+        if (force) {
+          fence(Verb.FENCE_RELEASE, fence);
+        }
         guards(parent == null ? List.of() : List.of(parent));
       }
       case Command.Release(var guard) -> fence(Verb.FENCE_RELEASE, guard.fence());
       case Command.DeclareExternal(var fence, _) -> fence(Verb.FENCE_GRANT, fence);
-      case Command.Protect(var prefix, var fence) -> {
-        keys(Verb.PROTECT, Interval.ofPrefix(prefix));
-        fence(Verb.READ, fence);
-      }
-      case Command.ProtectByLock(var prefix, var lock) -> {
-        keys(Verb.PROTECT, Interval.ofPrefix(prefix));
-        keys(Verb.READ, Interval.of(lock.key()));
-        keys(Verb.READ, lock.queue());
+      case Command.Protect(var prefix, var fence) -> protect(prefix, new Protector.Fence(fence));
+      case Command.ProtectByLock(var prefix, var lock) -> protect(prefix, lock);
+      case Command.ReplaceProtection(var prefix, var by, var guards) -> {
+        protect(prefix, by);
+        guards(guards);
       }
       case Command.Unprotect(var prefix, var guards) -> {
         keys(Verb.PROTECT, Interval.ofPrefix(prefix));
@@ -146,6 +148,17 @@ public final class Needs {
           Command.DeleteFence _,
           Command.EndHoldings _ ->
           cluster(Verb.ADMIN);
+    }
+  }
+
+  private void protect(byte[] prefix, Protector by) {
+    keys(Verb.PROTECT, Interval.ofPrefix(prefix));
+    switch (by) {
+      case Protector.Fence(var fence) -> fence(Verb.READ, fence);
+      case LockKeys lock -> {
+        keys(Verb.READ, Interval.of(lock.key()));
+        keys(Verb.READ, lock.queue());
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.PayloadReader;
 import dev.palisade.kv.state.command.PayloadWriter;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.command.Step;
@@ -75,6 +76,8 @@ public final class RequestCodec {
   private static final int FENCED_REVOKE = 81;
   private static final int PROTECT_BY_REVISION = 82;
   private static final int SPARE_ACQUIRE = 83;
+  private static final int FORCED_GRANT = 90;
+  private static final int REPLACE_PROTECTION = 91;
 
   private RequestCodec() {}
 
@@ -176,15 +179,7 @@ public final class RequestCodec {
 
       case Command.Txn txn -> write(writer, txn);
       case Command.Compact(var revision) -> writeNumber(writer, COMPACT, revision);
-      case Command.Grant(var fence, var holder, var onlyIfFree, var parent) -> {
-        writer.number8(parent == null ? GRANT : GRANT_CHILD);
-        writer.text(fence);
-        writer.text(holder);
-        writer.bool(onlyIfFree);
-        if (parent != null) {
-          FieldCodec.writeGuard(writer, parent);
-        }
-      }
+      case Command.Grant grant -> write(writer, grant);
       case Command.NoteRefusals(var tokens) -> {
         writer.number8(NOTE_REFUSALS);
         FieldCodec.writeGuards(writer, tokens);
@@ -200,6 +195,7 @@ public final class RequestCodec {
       }
       case Command.Protect protect -> write(writer, protect);
       case Command.ProtectByLock protect -> write(writer, protect);
+      case Command.ReplaceProtection replace -> write(writer, replace);
       case Command.Unprotect(var prefix, var guards) -> {
         writer.number8(UNPROTECT);
         writer.bytes(prefix);
@@ -236,6 +232,47 @@ public final class RequestCodec {
     Step.Choice root =
         dialect == Dialect.FLAT ? FlatTxnCodec.read(reader) : StepCodec.read(reader, mostParts);
     return new Command.Txn(root, FieldCodec.readGuards(reader), dialect);
+  }
+
+  private static void write(PayloadWriter writer, Command.Grant grant) {
+    Command.Guard parent = grant.parent();
+    writer.number8(grant.force() ? FORCED_GRANT : parent == null ? GRANT : GRANT_CHILD);
+    writer.text(grant.fence());
+    writer.text(grant.holder());
+    writer.bool(grant.onlyIfFree());
+    if (grant.force()) {
+      writer.bool(parent != null);
+    }
+    if (parent != null) {
+      FieldCodec.writeGuard(writer, parent);
+    }
+  }
+
+  private static Command readForcedGrant(PayloadReader reader) {
+    return new Command.Grant(
+        reader.text(),
+        reader.text(),
+        reader.bool(),
+        reader.bool() ? FieldCodec.readGuard(reader) : null,
+        true);
+  }
+
+  private static void write(PayloadWriter writer, Command.ReplaceProtection replace) {
+    writer.number8(REPLACE_PROTECTION);
+    writer.bytes(replace.prefix());
+    writer.bool(replace.by() instanceof LockKeys);
+    switch (replace.by()) {
+      case Protector.Fence(var fence) -> writer.text(fence);
+      case LockKeys lock -> writer.bytes(lock.key());
+    }
+    FieldCodec.writeGuards(writer, replace.guards());
+  }
+
+  private static Command readReplaceProtection(PayloadReader reader) {
+    return new Command.ReplaceProtection(
+        reader.bytes(),
+        reader.bool() ? new LockKeys(reader.bytes(), true) : new Protector.Fence(reader.text()),
+        FieldCodec.readGuards(reader));
   }
 
   private static void write(PayloadWriter writer, Command.Protect protect) {
@@ -290,6 +327,7 @@ public final class RequestCodec {
       case GRANT_CHILD ->
           new Command.Grant(
               reader.text(), reader.text(), reader.bool(), FieldCodec.readGuard(reader));
+      case FORCED_GRANT -> readForcedGrant(reader);
       case NOTE_REFUSALS -> new Command.NoteRefusals(FieldCodec.readGuards(reader));
       case RELEASE -> new Command.Release(FieldCodec.readGuard(reader));
       case DECLARE_EXTERNAL -> new Command.DeclareExternal(reader.text(), reader.varint());
@@ -298,6 +336,7 @@ public final class RequestCodec {
           new Command.ProtectByLock(reader.bytes(), new LockKeys(reader.bytes()));
       case PROTECT_BY_REVISION ->
           new Command.ProtectByLock(reader.bytes(), new LockKeys(reader.bytes(), true));
+      case REPLACE_PROTECTION -> readReplaceProtection(reader);
       case UNPROTECT -> new Command.Unprotect(reader.bytes(), FieldCodec.readGuards(reader));
       case OPEN_SESSION -> new Command.OpenSession(reader.varint());
       case CLOSE_SESSION -> new Command.CloseSession(reader.varint());

@@ -30,6 +30,8 @@ public sealed interface Command {
           root.allFences().isEmpty() ? dialect.featureLevel : FeatureLevel.ONE_TRANSACTION;
       case RevokeLease(_, var guards) when !guards.isEmpty() -> FeatureLevel.ONE_TRANSACTION;
       case ProtectByLock(_, var lock) when lock.requiresRevision() -> FeatureLevel.REVISION_PROOFS;
+      case Grant grant when grant.force -> FeatureLevel.SAFE_DEFAULTS;
+      case ReplaceProtection _ -> FeatureLevel.SAFE_DEFAULTS;
       case SpareAcquire _ -> FeatureLevel.SPARE_LEASES;
       case ProtectByLock _, GrantLeaseAs _ -> FeatureLevel.ANY_NODE;
       case ChangeAccessIf(_, var change, _) ->
@@ -92,9 +94,17 @@ public sealed interface Command {
    * Mints a token.
    *
    * @param parent a live token; when it ends, the new one ends too; null for none
+   * @param force whether it takes the lock of this name from its holders. Below feature level 16,
+   *     every grant does
    */
-  record Grant(String fence, String holder, boolean onlyIfFree, @Nullable Guard parent)
+  record Grant(
+      String fence, String holder, boolean onlyIfFree, @Nullable Guard parent, boolean force)
       implements Command {
+    /** One that is not forced. */
+    public Grant(String fence, String holder, boolean onlyIfFree, @Nullable Guard parent) {
+      this(fence, holder, onlyIfFree, parent, false);
+    }
+
     /** Without a parent. */
     public Grant(String fence, String holder, boolean onlyIfFree) {
       this(fence, holder, onlyIfFree, null);
@@ -112,6 +122,13 @@ public sealed interface Command {
 
   /** Protects a prefix: writes below it must show that their client holds the lock. */
   record ProtectByLock(byte[] prefix, LockKeys lock) implements Command {}
+
+  /**
+   * Protects a prefix in place of its present protection, if it has one.
+   *
+   * @param guards as for {@link Unprotect}
+   */
+  record ReplaceProtection(byte[] prefix, Protector by, List<Guard> guards) implements Command {}
 
   /** Ends a protection. */
   record Unprotect(byte[] prefix, List<Guard> guards) implements Command {}

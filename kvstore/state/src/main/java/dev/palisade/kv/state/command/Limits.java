@@ -222,7 +222,7 @@ public final class Limits {
           revision < 1
               ? new Breach.Malformed("cannot compact at revision " + revision + "; the first is 1")
               : null;
-      case Command.Grant(var fence, var holder, _, var parent) ->
+      case Command.Grant(var fence, var holder, _, var parent, _) ->
           first(first(checkFenceName(fence), checkHolder(holder)), checkParent(fence, parent));
       case Command.NoteRefusals(var tokens) -> tooMany("tokens", tokens.size(), NOTED_REFUSALS);
       case Command.Release(var guard) -> checkGuard(guard);
@@ -230,9 +230,10 @@ public final class Limits {
           mark < 0
               ? new Breach.Malformed("mark " + mark + " of fence '" + fence + "' is negative")
               : checkFenceName(fence);
-      case Command.Protect(var prefix, var fence) -> first(checkKey(prefix), checkFenceName(fence));
-      case Command.ProtectByLock(var prefix, var lock) ->
-          first(first(checkKey(prefix), checkKey(lock.key())), checkApart(prefix, lock));
+      case Command.Protect(var prefix, var fence) -> check(prefix, new Protector.Fence(fence));
+      case Command.ProtectByLock(var prefix, var lock) -> check(prefix, lock);
+      case Command.ReplaceProtection(var prefix, var by, var guards) ->
+          first(check(prefix, by), checkGuards(guards));
       case Command.Unprotect(var prefix, var guards) ->
           first(checkKey(prefix), checkGuards(guards));
       case Command.OpenSession(var ttlMillis) ->
@@ -259,6 +260,15 @@ public final class Limits {
   }
 
   /** Everybody may write the keys of the lock, so they cannot be what it protects. */
+  private static @Nullable Breach check(byte[] prefix, Protector by) {
+    return first(
+        checkKey(prefix),
+        switch (by) {
+          case Protector.Fence(var fence) -> checkFenceName(fence);
+          case LockKeys lock -> first(checkKey(lock.key()), checkApart(prefix, lock));
+        });
+  }
+
   private static @Nullable Breach checkApart(byte[] prefix, LockKeys lock) {
     return lock.covers(KeyRange.ofKey(prefix))
         ? new Breach.Malformed(

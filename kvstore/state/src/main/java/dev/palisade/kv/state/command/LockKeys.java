@@ -7,19 +7,12 @@ import java.util.Arrays;
  * The keys of a lock that clients build from keys, as those of etcd do: one key, or a key for each
  * holder and waiter below that key and a slash. The key that was created first is the holder's.
  *
- * @param requiresRevision whether only a revision of the holder's key proves the lock
+ * @param requiresRevision whether no value proves the lock; from feature level 16 on, none does
+ *     anyway
  */
 public record LockKeys(byte[] key, boolean requiresRevision) implements Protector {
 
-  /** What a write has compared of the holder's key; the weakest first. */
-  public enum Evidence {
-    NONE,
-    /** An earlier turn may have had the same. */
-    VALUE,
-    REVISION
-  }
-
-  /** A lock that its value proves too. */
+  /** A lock that its value proves too, below feature level 16. */
   public LockKeys(byte[] key) {
     this(key, false);
   }

@@ -1,10 +1,12 @@
 package dev.palisade.kv.state.fence;
 
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,17 +19,18 @@ public final class FenceList {
   private FenceList() {}
 
   /** The requested page of a store at this revision. */
-  public static Query.Answer page(Store store, Query.ListFences list, long revision) {
+  public static Query.Answer page(
+      Store store, Query.ListFences list, long revision, int featureLevel) {
     FencePage page = new FencePage(list.limit());
     List<FenceState> fences =
         list.afterPrefix().length == 0 ? fences(store, list.afterFence(), page) : List.of();
     List<Query.Protection> protections =
-        page.isFull() ? List.of() : protections(store, list.afterPrefix(), page);
+        page.isFull() ? List.of() : protections(store, list.afterPrefix(), page, featureLevel);
     return new Query.Answer.FencesListed(fences, protections, page.isFull(), revision);
   }
 
-  public static List<Query.Protection> firstProtections(Store store, int most) {
-    return protections(store, new byte[0], new FencePage(most));
+  public static List<Query.Protection> firstProtections(Store store, int most, int featureLevel) {
+    return protections(store, new byte[0], new FencePage(most), featureLevel);
   }
 
   private static List<FenceState> fences(Store store, String after, FencePage page) {
@@ -44,7 +47,8 @@ public final class FenceList {
     return found;
   }
 
-  private static List<Query.Protection> protections(Store store, byte[] after, FencePage page) {
+  private static List<Query.Protection> protections(
+      Store store, byte[] after, FencePage page, int featureLevel) {
     List<Query.Protection> found = new ArrayList<>();
     byte[] key = Protections.keyOf(after);
     byte[] from = after.length == 0 ? key : Arrays.copyOf(key, key.length + 1);
@@ -55,6 +59,9 @@ public final class FenceList {
         Protector by = Protections.ofRow(rows.value());
         if (!page.take(Protections.costOf(prefix, by))) {
           break;
+        }
+        if (featureLevel >= FeatureLevel.SAFE_DEFAULTS && by instanceof LockKeys lock) {
+          by = new LockKeys(lock.key(), true); // Whatever its row says.
         }
         found.add(new Query.Protection(prefix, by));
       }

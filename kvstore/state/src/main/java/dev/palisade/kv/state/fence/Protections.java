@@ -1,11 +1,9 @@
 package dev.palisade.kv.state.fence;
 
 import dev.palisade.kv.state.command.Bounds;
-import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.LockKeys;
-import dev.palisade.kv.state.command.LockKeys.Evidence;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Refused;
 import dev.palisade.kv.state.command.Outcome.Unguarded;
@@ -23,8 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +46,6 @@ public final class Protections {
 
   /** The same for a lock that requires a revision. */
   private static final byte REVISION_MARK = (byte) 0xFE;
-
-  private static final int MOST_PROVED_BY_VALUE = 16;
-
-  /** Only for operators: it is not stored, and no outcome depends on it. */
-  private volatile List<byte[]> provedByValue = List.of();
 
   /** Allows as many prefixes, and as many bytes of them, as the limits say. */
   public Protections(StateHash hash, Bounds bounds) {
@@ -128,14 +120,16 @@ public final class Protections {
         new Usage.Used(Usage.Limit.PREFIX_BYTES, bytes, mostBytes));
   }
 
-  /** Why there is no room for one more, or null if there is. */
+  /** Why there is no room for this protection in place of the prefix's present one, or null. */
   public @Nullable String refusalOf(byte[] prefix, Protector by) {
-    if (protectors.size() >= most) {
+    Protector replaced = protectors.get(prefix);
+    if (replaced == null && protectors.size() >= most) {
       return String.format(
           Locale.ROOT, "limit of %,d protected prefixes reached; unprotect one first", most);
     }
     long cost = costOf(prefix, by);
-    return cost > mostBytes - bytes
+    long freed = replaced == null ? 0 : costOf(prefix, replaced);
+    return cost - freed > mostBytes - bytes
         ? String.format(
             Locale.ROOT,
             "protecting %s takes %,d bytes, and all prefixes together take %,d of %,d; unprotect"
@@ -147,24 +141,15 @@ public final class Protections {
         : null;
   }
 
-  /** The protection for which a write of this key shows neither a token nor a lock, or null. */
-  public @Nullable Refused missingFor(
-      byte[] key, List<Guard> guards, Function<LockKeys, Evidence> holds) {
-    return protectors.isEmpty()
-        ? null
-        : missingAbove(new Write(KeyRange.ofKey(key), guards, holds));
-  }
-
-  /** Looks at the prefixes of the first key of a write. */
-  private @Nullable Refused missingAbove(Write write) {
-    byte[] key = write.keys().from();
+  /** The refusal by a protection that a write of this key does not pass, or null. */
+  public @Nullable Refused missingFor(byte[] key, Predicate<Protector> passes) {
     // Each step continues with the longest prefix of the key that can still be protected.
     byte[] probe = key;
     for (Map.Entry<byte[], Protector> entry = floor(probe); entry != null; entry = floor(probe)) {
       byte[] prefix = entry.getKey();
       int difference = Arrays.mismatch(prefix, key);
       boolean covers = difference < 0 || difference == prefix.length;
-      if (covers && !satisfies(write, entry)) {
+      if (covers && !passes.test(entry.getValue())) {
         return refusal(key, prefix, entry.getValue());
       }
       probe = Arrays.copyOf(key, covers ? prefix.length - 1 : difference);
@@ -173,13 +158,11 @@ public final class Protections {
   }
 
   /** The same for the deletion of a range. */
-  public @Nullable Refused missingFor(
-      KeyRange range, List<Guard> guards, Function<LockKeys, Evidence> holds) {
+  public @Nullable Refused missingFor(KeyRange range, Predicate<Protector> passes) {
     if (protectors.isEmpty() || Keys.isEmpty(range)) {
       return null;
     }
-    Write write = new Write(range, guards, holds);
-    Refused missing = missingAbove(write);
+    Refused missing = missingFor(range.from(), passes);
     if (missing != null) {
       return missing;
     }
@@ -189,42 +172,11 @@ public final class Protections {
             ? protectors.tailMap(range.from(), true)
             : protectors.subMap(range.from(), true, toExclusive, false);
     for (Map.Entry<byte[], Protector> entry : within.entrySet()) {
-      if (!satisfies(write, entry)) {
+      if (!passes.test(entry.getValue())) {
         return refusal(entry.getKey(), entry.getKey(), entry.getValue());
       }
     }
     return null;
-  }
-
-  private record Write(KeyRange keys, List<Guard> guards, Function<LockKeys, Evidence> holds) {}
-
-  /** Whoever wants a lock must be able to write its keys, wherever they lie. */
-  private boolean satisfies(Write write, Map.Entry<byte[], Protector> protection) {
-    return switch (protection.getValue()) {
-      case Protector.Fence(var fence) -> isNamed(fence, write.guards);
-      case LockKeys lock ->
-          lock.covers(write.keys) || accepts(protection.getKey(), lock, write.holds.apply(lock));
-    };
-  }
-
-  private boolean accepts(byte[] prefix, LockKeys lock, Evidence evidence) {
-    if (evidence != Evidence.VALUE || lock.requiresRevision()) {
-      return evidence == Evidence.REVISION;
-    }
-    List<byte[]> known = provedByValue;
-    if (known.size() < MOST_PROVED_BY_VALUE
-        && known.stream().noneMatch(each -> Arrays.equals(each, prefix))) {
-      provedByValue = Stream.concat(known.stream(), Stream.of(prefix)).toList();
-    }
-    return true;
-  }
-
-  /**
-   * The first prefixes whose lock a write has proved by a value alone since {@link #load}. Any
-   * thread.
-   */
-  public List<byte[]> provedByValue() {
-    return provedByValue;
   }
 
   private static Refused refusal(byte[] key, byte[] prefix, Protector by) {
@@ -234,7 +186,9 @@ public final class Protections {
     };
   }
 
+  /** Replaces the protection of this prefix, if it has one. */
   public void protect(byte[] prefix, Protector by) {
+    unprotect(prefix);
     protectors.put(prefix, by);
     bytes += costOf(prefix, by);
     hash.add(Layout.PROTECTIONS, keyOf(prefix), rowOf(by));
@@ -245,8 +199,6 @@ public final class Protections {
     Protector by = protectors.remove(prefix);
     if (by != null) {
       bytes -= costOf(prefix, by);
-      List<byte[]> known = provedByValue;
-      provedByValue = known.stream().filter(each -> !Arrays.equals(each, prefix)).toList();
       hash.subtract(Layout.PROTECTIONS, keyOf(prefix), rowOf(by));
       changed.add(prefix);
     }
@@ -267,16 +219,6 @@ public final class Protections {
 
   private Map.@Nullable Entry<byte[], Protector> floor(byte[] probe) {
     return protectors.isEmpty() ? null : protectors.floorEntry(probe);
-  }
-
-  /** All guards are known to be live, so it is enough that one names the fence. */
-  private static boolean isNamed(String fence, List<Guard> guards) {
-    for (Guard guard : guards) {
-      if (guard.fence().equals(fence)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   static byte[] keyOf(byte[] prefix) {

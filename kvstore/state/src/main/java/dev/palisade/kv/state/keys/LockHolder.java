@@ -70,17 +70,24 @@ public final class LockHolder {
 
   /** The rank of the lock's own key, or of a key in {@link LockKeys#queue}. */
   static Rank rankOf(LockKeys lock, Version version, int featureLevel) {
-    byte[] key = version.key();
+    return rankOf(lock, version.key(), version.lease() != 0, featureLevel);
+  }
+
+  /** Whether the lock's own key, or a key in {@link LockKeys#queue}, can ever be the holder's. */
+  static boolean canHold(LockKeys lock, byte[] key, boolean hasLease) {
+    return rankOf(lock, key, hasLease, FeatureLevel.SAFE_DEFAULTS) != Rank.NONE;
+  }
+
+  private static Rank rankOf(LockKeys lock, byte[] key, boolean hasLease, int featureLevel) {
     int nameEnd = lock.key().length;
     if (key.length == nameEnd) {
-      return version.lease() != 0 ? Rank.OWN_KEY : Rank.OWN_KEY_WITHOUT_LEASE;
+      return hasLease ? Rank.OWN_KEY : Rank.OWN_KEY_WITHOUT_LEASE;
     }
     int idStart = nameEnd;
     while (idStart < key.length && key[idStart] == '/') {
       idStart++;
     }
-    if (version.lease() == 0
-        || IntStream.range(idStart, key.length).anyMatch(at -> key[at] == '/')) {
+    if (!hasLease || IntStream.range(idStart, key.length).anyMatch(at -> key[at] == '/')) {
       return Rank.NONE;
     }
     if (idStart == nameEnd + 1) {

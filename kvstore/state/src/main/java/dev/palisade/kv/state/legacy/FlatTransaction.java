@@ -3,11 +3,13 @@ package dev.palisade.kv.state.legacy;
 import static java.util.Objects.requireNonNull;
 
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
-import dev.palisade.kv.state.command.LockKeys.Evidence;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Outcome.Refused;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
@@ -126,8 +128,18 @@ public final class FlatTransaction {
     return null;
   }
 
+  /** No compare of a flat transaction proves a lock. */
+  private static boolean passes(KeyRange keys, List<Guard> guards, Protector by) {
+    return switch (by) {
+      case Protector.Fence(var fence) ->
+          guards.stream().anyMatch(each -> each.fence().equals(fence));
+      case LockKeys lock -> lock.covers(keys);
+    };
+  }
+
   private @Nullable Refused put(Step.Put put, List<Guard> guards) {
-    Refused refusal = protections.missingFor(put.key(), guards, _ -> Evidence.NONE);
+    Refused refusal =
+        protections.missingFor(put.key(), by -> passes(KeyRange.ofKey(put.key()), guards, by));
     if (refusal != null) {
       return refusal;
     }
@@ -153,7 +165,8 @@ public final class FlatTransaction {
   }
 
   private @Nullable Refused delete(Step.Delete delete, List<Guard> guards) {
-    Refused refusal = protections.missingFor(delete.range(), guards, _ -> Evidence.NONE);
+    Refused refusal =
+        protections.missingFor(delete.range(), by -> passes(delete.range(), guards, by));
     if (refusal != null) {
       return refusal;
     }

@@ -3,6 +3,7 @@ package dev.palisade.kv.state.lock;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
@@ -129,6 +130,19 @@ public final class LockCommands {
     return lock != null && !lock.waiters().isEmpty();
   }
 
+  /** Whether somebody holds a lock with a lease. */
+  public boolean isHeld(String name) {
+    Lock lock = locks.find(name);
+    return lock != null && !lock.holders().isEmpty();
+  }
+
+  /** Whether this is the token of a reader: of a holder in the shared mode. */
+  public boolean isOfReader(Guard token) {
+    Lock lock = locks.find(token.fence());
+    Place holder = lock == null ? null : lock.holding(token.token());
+    return holder != null && holder.share().mode() == LockShare.Mode.SHARED;
+  }
+
   /** Whether somebody holds a lock with a lease, or waits for it. */
   public boolean hasPlaces(String name) {
     return locks.find(name) != null;
@@ -238,7 +252,7 @@ public final class LockCommands {
     locks.holderChanged(guard.fence());
   }
 
-  /** A grant without a lease takes the lock away from its holders. The queue keeps waiting. */
+  /** A forced grant takes the lock away from its holders. The queue keeps waiting. */
   public void takenAway(String name) {
     Lock lock = locks.find(name);
     if (lock != null) {

@@ -8,6 +8,8 @@ import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Step;
 import java.nio.charset.StandardCharsets;
@@ -45,11 +47,20 @@ final class NaiveAuthorizer {
       case Command.Compact _ -> has(who, Verb.ADMIN);
       case Command.Grant grant ->
           fence(who, grant.fence(), Verb.FENCE_GRANT)
+              && (!grant.force() || fence(who, grant.fence(), Verb.FENCE_RELEASE))
               && (grant.parent() == null || mayGuard(who, List.of(grant.parent())));
       case Command.Release release -> fence(who, release.guard().fence(), Verb.FENCE_RELEASE);
       case Command.DeclareExternal declare -> fence(who, declare.fence(), Verb.FENCE_GRANT);
       case Command.Protect protect ->
           mayProtect(who, protect.prefix()) && mayLookAt(who, protect.fence());
+      case Command.ReplaceProtection(var prefix, var by, var guards) ->
+          mayGuard(who, guards)
+              && mayRun(
+                  who,
+                  switch (by) {
+                    case Protector.Fence(var fence) -> new Command.Protect(prefix, fence);
+                    case LockKeys lock -> new Command.ProtectByLock(prefix, lock);
+                  });
       case Command.Unprotect unprotect ->
           mayProtect(who, unprotect.prefix()) && mayGuard(who, unprotect.guards());
       case Command.OpenSession _ -> true;

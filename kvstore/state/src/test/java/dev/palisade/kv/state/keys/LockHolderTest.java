@@ -153,20 +153,6 @@ class LockHolderTest {
   }
 
   @Test
-  void aPrefixIsNamedFromItsFirstProofByValueUntilItRequiresARevision() {
-    store.atLevel(FeatureLevel.REVISION_PROOFS);
-    run(when(created("job", create("job", true)), when(VALUE, put("data/a"))));
-    assertThat(store.machine.provedByValue()).isEmpty();
-
-    run(when(VALUE, put("data/a"), put("data/b")));
-    assertThat(store.machine.provedByValue()).containsExactly(bytes("data/"));
-
-    store.run(new Command.ProtectByLock(bytes("data/"), new LockKeys(bytes("job"), true)));
-    run(when(VALUE, put("data/a")));
-    assertThat(store.machine.provedByValue()).isEmpty();
-  }
-
-  @Test
   void aLockOfOneKeyNeedsNoLease() {
     writeAs("job", create("job", false));
 

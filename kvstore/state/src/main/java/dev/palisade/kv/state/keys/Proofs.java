@@ -1,0 +1,174 @@
+package dev.palisade.kv.state.keys;
+
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.Protector;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.keys.TxnPath.Shown;
+import dev.palisade.raft.FeatureLevel;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/**
+ * Judges whether the writes of one transaction pass a protection, in the state before it. A write
+ * passes with a proof that only the current holder can have, or if it changes only the keys with
+ * which clients compete for the lock. Not thread-safe.
+ */
+public final class Proofs {
+
+  /** What a write has compared of the holder's key; the weakest first. */
+  private enum Evidence {
+    NONE,
+    /** An earlier turn may have had the same, so only old feature levels accept it. */
+    VALUE,
+    REVISION
+  }
+
+  /** The strongest evidence at this level or above it. */
+  private record Proved(Shown level, Evidence evidence) {}
+
+  private final Keyspace keyspace;
+  private final KeyReader reader;
+  private final Function<LockKeys, byte[]> holderOf;
+  private final BiPredicate<String, List<Guard>> provesFence;
+  private final boolean isStrict;
+
+  /** The holder's key of each lock that was looked at; empty if it has no holder. */
+  private final TreeMap<byte[], byte[]> holders = new TreeMap<>(Arrays::compareUnsigned);
+
+  /** The evidence that last showed the holder of each lock; most steps share theirs. */
+  private final TreeMap<byte[], Proved> proved = new TreeMap<>(Arrays::compareUnsigned);
+
+  /**
+   * Judges by the rules of this feature level.
+   *
+   * @param provesFence whether one of these live tokens gives the right to write for this fence
+   */
+  public Proofs(
+      Keyspace keyspace,
+      KeyReader reader,
+      Function<LockKeys, byte[]> holderOf,
+      BiPredicate<String, List<Guard>> provesFence,
+      int featureLevel) {
+    this.keyspace = keyspace;
+    this.reader = reader;
+    this.holderOf = holderOf;
+    this.provesFence = provesFence;
+    isStrict = featureLevel >= FeatureLevel.SAFE_DEFAULTS;
+  }
+
+  boolean passes(Step.Put put, Shown shown, Protector by) {
+    return (by instanceof LockKeys lock && competesFor(lock, put)) || proves(shown, by);
+  }
+
+  boolean passes(Step.Delete delete, Shown shown, Protector by) {
+    return (by instanceof LockKeys lock && hasOnlyContenders(lock, delete.range()))
+        || proves(shown, by);
+  }
+
+  /** Whoever wants a lock must be able to write its keys, but not the data beside them. */
+  private boolean competesFor(LockKeys lock, Step.Put put) {
+    if (!hasOnlyContenders(lock, KeyRange.ofKey(put.key()))) {
+      return false;
+    }
+    Long lease = put.lease(); // Null keeps the lease of a contender.
+    return !isStrict || LockHolder.canHold(lock, put.key(), lease == null || lease != 0);
+  }
+
+  private boolean hasOnlyContenders(LockKeys lock, KeyRange keys) {
+    if (!lock.covers(keys)) {
+      return false;
+    }
+    if (!isStrict) {
+      return true;
+    }
+    if (Keys.isSingleKey(keys)) {
+      Version existing = keyspace.find(keys.from());
+      return existing == null || isContender(lock, existing);
+    }
+    return reader.allMatch(keys, existing -> isContender(lock, existing));
+  }
+
+  private static boolean isContender(LockKeys lock, Version version) {
+    return LockHolder.canHold(lock, version.key(), version.lease() != 0);
+  }
+
+  private boolean proves(Shown shown, Protector by) {
+    return switch (by) {
+      case Protector.Fence(var fence) -> provesFence.test(fence, shown.tokens());
+      case LockKeys lock ->
+          switch (evidenceOf(shown, lock)) {
+            case NONE -> false;
+            case VALUE -> !isStrict && !lock.requiresRevision();
+            case REVISION -> true;
+          };
+    };
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost what this saves.
+  private Evidence evidenceOf(Shown shown, LockKeys lock) {
+    Proved known = proved.get(lock.key());
+    Evidence best = Evidence.NONE;
+    for (Shown level = shown; level != null && best != Evidence.REVISION; level = level.above()) {
+      if (known != null && level == known.level) {
+        proved.put(lock.key(), known);
+        return known.evidence;
+      }
+      Evidence here = comparedOfHolder(level, lock);
+      if (here != Evidence.NONE) {
+        best = here;
+        proved.put(lock.key(), new Proved(level, here));
+      }
+    }
+    return best;
+  }
+
+  /** A waiter's compare of its own key holds too, so the key must be the one that came first. */
+  private Evidence comparedOfHolder(Shown shown, LockKeys lock) {
+    Evidence best = Evidence.NONE;
+    for (Condition.OfKeys equality : shown.equalities()) {
+      if (namesOneHolder(equality, lock)
+          && Arrays.equals(
+              equality.keys().from(),
+              holders.computeIfAbsent(lock.key(), _ -> holderOf.apply(lock)))) {
+        if (equality instanceof Condition.Number) {
+          return Evidence.REVISION;
+        }
+        best = Evidence.VALUE;
+      }
+    }
+    return best;
+  }
+
+  /**
+   * Whether this condition can tell the holder from an earlier one of the same key. Revisions never
+   * repeat. Versions and leases do, and so does the value of a key in the queue, which is often
+   * empty.
+   */
+  private boolean namesOneHolder(Condition.OfKeys equality, LockKeys lock) {
+    boolean isOfOwnKey = Arrays.equals(equality.keys().from(), lock.key());
+    return switch (equality) {
+      case Condition.Number(var keys, _, var field, _) ->
+          switch (field) {
+            case CREATE_REVISION -> isOfOwnKey ? !mayHavePassedOn(lock) : lock.covers(keys);
+            case MOD_REVISION -> lock.covers(keys);
+            case VERSION, LEASE -> false;
+          };
+      case Condition.Value(_, _, var value) -> value.length > 0 && isOfOwnKey;
+    };
+  }
+
+  /**
+   * A lock of one key can pass on by a put, after which all its holders know the create revision. A
+   * key of a queue has one holder, whose puts only proclaim a value.
+   */
+  private boolean mayHavePassedOn(LockKeys lock) {
+    return isStrict && keyspace.find(lock.key()) instanceof Version own && own.version() > 1;
+  }
+}
