@@ -24,7 +24,7 @@ class GrantOfALockTest {
       strings = {
         "grant {fence: 'job'}",
         "grant {fence: 'job' parent {fence: 'boss' token: PARENT}}",
-        "txn {success {put {key: 'a'}} success {take_fence {fence: 'job'}}}"
+        "txn {whole: true success {put {key: 'a'}} success {take_fence {fence: 'job'}}}"
       })
   void aPlainGrantTakesNoLockFromItsHolder(String grant) throws IOException {
     long parent = client.run("grant {fence: 'boss'}").getGrant().getToken();

@@ -87,6 +87,10 @@ public final class Protections {
     }
   }
 
+  public boolean isEmpty() {
+    return protectors.isEmpty();
+  }
+
   /** What protects exactly this prefix, or null. */
   public @Nullable Protector protectorOf(byte[] prefix) {
     return protectors.get(prefix);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Judges whether the writes of one transaction pass a protection, in the state before it. A write
@@ -30,8 +31,17 @@ public final class Proofs {
     REVISION
   }
 
-  /** The strongest evidence at this level or above it. */
-  private record Proved(Shown level, Evidence evidence) {}
+  /** What earlier steps have found out about a lock; most steps share their evidence. */
+  private static final class Known {
+    /** The holder's key; empty if the lock has no holder, and null until a step needs it. */
+    byte @Nullable [] holder;
+
+    /** The level that last showed the holder. */
+    @Nullable Shown level;
+
+    /** The strongest evidence at that level or above it. */
+    Evidence evidence = Evidence.NONE;
+  }
 
   private final Keyspace keyspace;
   private final KeyReader reader;
@@ -39,11 +49,7 @@ public final class Proofs {
   private final BiPredicate<String, List<Guard>> provesFence;
   private final boolean isStrict;
 
-  /** The holder's key of each lock that was looked at; empty if it has no holder. */
-  private final TreeMap<byte[], byte[]> holders = new TreeMap<>(Arrays::compareUnsigned);
-
-  /** The evidence that last showed the holder of each lock; most steps share theirs. */
-  private final TreeMap<byte[], Proved> proved = new TreeMap<>(Arrays::compareUnsigned);
+  private final TreeMap<byte[], Known> locks = new TreeMap<>(Arrays::compareUnsigned);
 
   /**
    * Judges by the rules of this feature level.
@@ -113,30 +119,30 @@ public final class Proofs {
 
   @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost what this saves.
   private Evidence evidenceOf(Shown shown, LockKeys lock) {
-    Proved known = proved.get(lock.key());
+    Known known = locks.computeIfAbsent(lock.key(), _ -> new Known());
+    Shown lastLevel = known.level;
+    Evidence lastEvidence = known.evidence;
     Evidence best = Evidence.NONE;
     for (Shown level = shown; level != null && best != Evidence.REVISION; level = level.above()) {
-      if (known != null && level == known.level) {
-        proved.put(lock.key(), known);
-        return known.evidence;
-      }
-      Evidence here = comparedOfHolder(level, lock);
+      Evidence here = level == lastLevel ? lastEvidence : comparedOfHolder(level, lock, known);
       if (here != Evidence.NONE) {
         best = here;
-        proved.put(lock.key(), new Proved(level, here));
+        known.level = level;
+        known.evidence = here;
+      }
+      if (level == lastLevel) {
+        break;
       }
     }
     return best;
   }
 
   /** A waiter's compare of its own key holds too, so the key must be the one that came first. */
-  private Evidence comparedOfHolder(Shown shown, LockKeys lock) {
+  private Evidence comparedOfHolder(Shown shown, LockKeys lock, Known known) {
     Evidence best = Evidence.NONE;
     for (Condition.OfKeys equality : shown.equalities()) {
       if (namesOneHolder(equality, lock)
-          && Arrays.equals(
-              equality.keys().from(),
-              holders.computeIfAbsent(lock.key(), _ -> holderOf.apply(lock)))) {
+          && Arrays.equals(equality.keys().from(), holderOf(lock, known))) {
         if (equality instanceof Condition.Number) {
           return Evidence.REVISION;
         }
@@ -144,6 +150,13 @@ public final class Proofs {
       }
     }
     return best;
+  }
+
+  private byte[] holderOf(LockKeys lock, Known known) {
+    if (known.holder == null) {
+      known.holder = holderOf.apply(lock);
+    }
+    return known.holder;
   }
 
   /**

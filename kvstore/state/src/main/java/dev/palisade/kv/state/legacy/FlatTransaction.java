@@ -139,7 +139,10 @@ public final class FlatTransaction {
 
   private @Nullable Refused put(Step.Put put, List<Guard> guards) {
     Refused refusal =
-        protections.missingFor(put.key(), by -> passes(KeyRange.ofKey(put.key()), guards, by));
+        protections.isEmpty()
+            ? null
+            : protections.missingFor(
+                put.key(), by -> passes(KeyRange.ofKey(put.key()), guards, by));
     if (refusal != null) {
       return refusal;
     }
