@@ -1,5 +1,6 @@
 package dev.palisade.cli;
 
+import com.google.common.base.Throwables;
 import dev.palisade.cli.audit.AuditCommand;
 import dev.palisade.cli.auth.AuthCommand;
 import dev.palisade.cli.backup.ConvertCommand;
@@ -108,7 +109,11 @@ public final class Palisade implements Runnable {
     CommandEnvironment environment = CommandEnvironment.ofThisProcess();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, thrown) ->
-            environment.err().println("palisade: " + thread.getName() + ": " + Reasons.of(thrown)));
+            environment
+                .err()
+                .println(
+                    RawText.printable(
+                        "palisade: " + thread.getName() + ": " + Reasons.of(thrown))));
     System.exit(run(environment, Arguments::exact, args));
   }
 
@@ -323,7 +328,10 @@ public final class Palisade implements Runnable {
 
   private static int failed(GlobalOptions options, Throwable e) {
     if (options.debug()) {
-      e.printStackTrace(options.environment().err());
+      options
+          .environment()
+          .err()
+          .print(RawText.printableLines(Throwables.getStackTraceAsString(e)));
     }
     return report(options, Failures.of(e), options.wantsJson());
   }

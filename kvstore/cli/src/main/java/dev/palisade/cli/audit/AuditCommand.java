@@ -63,7 +63,7 @@ public final class AuditCommand extends ParentCommand {
         options.environment().path(folder),
         line -> {
           if (line.contains(wanted)) {
-            options.environment().out().println(line);
+            options.environment().out().println(Json.printable(line));
           }
         });
   }

@@ -3,6 +3,7 @@ package dev.palisade.cli.base;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.RawText;
 import dev.palisade.cli.output.Table;
 import dev.palisade.tls.TlsFiles;
 import java.io.IOException;
@@ -250,12 +251,15 @@ public final class GlobalOptions {
     return parsed;
   }
 
-  /** Writes a result: as JSON if the user wants it, otherwise as text. */
+  /**
+   * Writes a result: as JSON if the user wants it, otherwise as text. Like the methods for standard
+   * error below, it escapes control codes.
+   */
   public void show(Supplier<Json> json, Supplier<String> text) {
     if (wantsJson()) {
       environment.out().println(json.get());
     } else {
-      environment.out().print(text.get());
+      environment.out().print(RawText.printableLines(text.get()));
     }
     environment.out().flush();
   }
@@ -269,7 +273,7 @@ public final class GlobalOptions {
   public void note(String line) {
     if (!wantsJson()) {
       environment.out().flush();
-      environment.err().println(line);
+      environment.err().println(RawText.printable(line));
     }
   }
 
@@ -278,13 +282,16 @@ public final class GlobalOptions {
     environment.out().flush();
     environment
         .err()
-        .println(wantsJson() ? Json.object().put("warning", text) : "palisade: " + text);
+        .println(
+            wantsJson()
+                ? Json.object().put("warning", text)
+                : "palisade: " + RawText.printable(text));
   }
 
   /** Writes a line about progress, if there is a terminal. */
   public void progress(String line) {
     if (environment.isTerminal()) {
-      environment.err().println(line);
+      environment.err().println(RawText.printable(line));
     }
   }
 }

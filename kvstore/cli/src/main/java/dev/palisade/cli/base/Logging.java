@@ -4,12 +4,17 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.pattern.ClassicConverter;
+import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.RawText;
 import dev.palisade.kv.server.config.ServerConfig;
+import java.nio.charset.StandardCharsets;
 import java.util.logging.LogManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +72,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
   static Encoder<ILoggingEvent> encoder(ServerConfig.Logs settings, LoggerContext context) {
     return switch (settings.format()) {
       case JSON -> {
-        JsonEncoder json = new JsonEncoder();
+        JsonEncoder json = new PrintableJson();
         json.setContext(context);
         json.start();
         yield json;
@@ -76,8 +81,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
         PatternLayout layout = new PatternLayout();
         layout.setContext(context);
         layout.getInstanceConverterMap().put("event", EventIds.InText::new);
+        layout.getInstanceConverterMap().put("msg", PrintableMessage::new);
+        layout.getInstanceConverterMap().put("ex", PrintableTrace::new);
         layout.setPattern(
-            "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %logger{0} - %event%msg%n");
+            "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %logger{0} - %event%msg%n%ex");
         layout.start();
         LayoutWrappingEncoder<ILoggingEvent> text = new LayoutWrappingEncoder<>();
         text.setContext(context);
@@ -86,5 +93,28 @@ public final class Logging extends ContextAwareBase implements Configurator {
         yield text;
       }
     };
+  }
+
+  /** A message may quote a client or a peer. */
+  private static final class PrintableMessage extends ClassicConverter {
+    @Override
+    public String convert(ILoggingEvent event) {
+      return RawText.printable(String.valueOf(event.getFormattedMessage()));
+    }
+  }
+
+  private static final class PrintableJson extends JsonEncoder {
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+      String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
+      return (Json.printable(line) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+  }
+
+  private static final class PrintableTrace extends ThrowableProxyConverter {
+    @Override
+    public String convert(ILoggingEvent event) {
+      return RawText.printableLines(super.convert(event));
+    }
   }
 }

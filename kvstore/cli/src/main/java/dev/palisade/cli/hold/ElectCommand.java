@@ -6,6 +6,7 @@ import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.local.AtExit;
+import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.AcquireOptions;
@@ -112,7 +113,7 @@ public final class ElectCommand implements Callable<Integer> {
             leader
                 .map(
                     each ->
-                        each.name()
+                        BytesText.showName(each.name())
                             + " leads with token "
                             + each.token().token()
                             + " since "

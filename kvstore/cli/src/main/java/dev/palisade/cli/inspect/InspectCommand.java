@@ -6,6 +6,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.RawText;
 import dev.palisade.kv.backup.file.BackupReport;
 import dev.palisade.kv.migration.database.EtcdDatabase;
 import dev.palisade.kv.rocks.DataFolder;
@@ -64,7 +65,8 @@ public final class InspectCommand extends ParentCommand {
             options
                 .environment()
                 .out()
-                .println(wantsJson() ? LogPrinter.json(item) : LogPrinter.line(item));
+                .println(
+                    wantsJson() ? LogPrinter.json(item) : RawText.printable(LogPrinter.line(item)));
     LogInspection.Report report =
         LogInspection.run(new ReadOnlyDisk(folder), records ? line : item -> {});
     if (report.segments().isEmpty()) {
@@ -122,7 +124,7 @@ public final class InspectCommand extends ParentCommand {
     if (wantsJson()) {
       options.environment().out().println(result);
     } else {
-      options.environment().out().print(text);
+      options.environment().out().print(RawText.printableLines(text));
     }
     options.environment().out().flush();
   }

@@ -46,7 +46,7 @@ final class Explain {
   /** Shows the stages of the last call to people. */
   void note(GlobalOptions options) {
     if (explain) {
-      options.note(text(stages));
+      text(stages).lines().forEach(options::note);
     }
   }
 

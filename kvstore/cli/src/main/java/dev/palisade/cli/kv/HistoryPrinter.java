@@ -1,6 +1,7 @@
 package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
@@ -51,7 +52,7 @@ final class HistoryPrinter {
   }
 
   private static String name(String holder) {
-    return holder.isEmpty() ? "-" : FencePrinter.shown(holder);
+    return holder.isEmpty() ? "-" : BytesText.showName(holder);
   }
 
   private static String reason(Refusal refusal) {

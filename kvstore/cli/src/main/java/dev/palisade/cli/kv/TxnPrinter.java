@@ -1,6 +1,7 @@
 package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.txn.Operation;
@@ -90,7 +91,7 @@ final class TxnPrinter {
 
   private static String fenceText(FenceResult fence) {
     String holder =
-        fence.holder().isEmpty() ? "" : ", held by " + FencePrinter.shown(fence.holder());
+        fence.holder().isEmpty() ? "" : ", held by " + BytesText.showName(fence.holder());
     return fence.token().map(token -> "token " + token.token() + holder).orElse("no live token");
   }
 

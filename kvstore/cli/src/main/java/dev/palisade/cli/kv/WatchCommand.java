@@ -2,6 +2,7 @@ package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Changes;
@@ -147,8 +148,11 @@ public final class WatchCommand implements Runnable {
   }
 
   private static String text(Changes.CarriedToken carried) {
-    String token = "  fence " + carried.token().fence() + ":" + carried.token().token();
-    return carried.holder().isEmpty() ? token : token + " of " + carried.holder();
+    String token =
+        "  fence " + BytesText.showName(carried.token().fence()) + ":" + carried.token().token();
+    return carried.holder().isEmpty()
+        ? token
+        : token + " of " + BytesText.showName(carried.holder());
   }
 
   private static Json json(Changes.CarriedToken carried) {

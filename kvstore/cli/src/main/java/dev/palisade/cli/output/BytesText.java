@@ -31,6 +31,11 @@ public enum BytesText {
     return text != null && isPlain(text) ? text : "$'" + escape(bytes) + "'";
   }
 
+  /** A name that a user chose, such as a holder's, on one line. */
+  public static String showName(String name) {
+    return ESCAPED.show(RawText.encode(name));
+  }
+
   /** Whether the text can be shown without escapes, and cannot be mistaken for an escaped one. */
   private static boolean isPlain(String text) {
     return text.codePoints().allMatch(BytesText::isPrintable)

@@ -1,6 +1,7 @@
 package dev.palisade.cli.output;
 
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,35 +77,45 @@ public final class Json {
     }
   }
 
+  /** The string as a JSON value, with everything escaped that cannot be printed. */
+  public static String quote(String string) {
+    StringBuilder text = new StringBuilder();
+    quote(string, text);
+    return text.toString();
+  }
+
+  /** The same value as this line of JSON, with everything escaped that cannot be printed. */
+  public static String printable(String line) {
+    StringBuilder text = new StringBuilder();
+    line.codePoints().forEach(character -> appendPrintable(character, text));
+    return text.toString();
+  }
+
   private static void quote(String string, StringBuilder text) {
     text.append('"');
-    for (int i = 0; i < string.length(); i++) {
-      char c = string.charAt(i);
-      switch (c) {
+    for (int at = 0; at < string.length(); ) {
+      int character = string.codePointAt(at);
+      switch (character) {
         case '"' -> text.append("\\\"");
         case '\\' -> text.append("\\\\");
         case '\n' -> text.append("\\n");
         case '\r' -> text.append("\\r");
         case '\t' -> text.append("\\t");
-        default -> {
-          if (c < 0x20 || (0x7f <= c && c <= 0x9f) || isHalfAPair(string, i)) {
-            text.append(String.format("\\u%04x", (int) c));
-          } else {
-            text.append(c);
-          }
-        }
+        default -> appendPrintable(character, text);
       }
+      at += Character.charCount(character);
     }
     text.append('"');
   }
 
-  /** A surrogate without the other one has no UTF-8 form; it must not become a question mark. */
-  private static boolean isHalfAPair(String string, int at) {
-    char c = string.charAt(at);
-    if (Character.isHighSurrogate(c)) {
-      return at + 1 == string.length() || !Character.isLowSurrogate(string.charAt(at + 1));
+  /** Half a surrogate pair is escaped too: it has no UTF-8 form, and would become a '?'. */
+  private static void appendPrintable(int character, StringBuilder text) {
+    if (BytesText.isPrintable(character)) {
+      text.appendCodePoint(character);
+      return;
     }
-    return Character.isLowSurrogate(c)
-        && (at == 0 || !Character.isHighSurrogate(string.charAt(at - 1)));
+    for (char unit : Character.toChars(character)) {
+      text.append("\\u").append(HexFormat.of().toHexDigits(unit));
+    }
   }
 }

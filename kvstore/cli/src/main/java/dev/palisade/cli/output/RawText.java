@@ -63,14 +63,26 @@ public final class RawText {
 
   /** The text with everything that cannot be printed escaped, for messages on one line. */
   public static String printable(String text) {
-    if (text.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
+    return printable(text, "");
+  }
+
+  /**
+   * As {@link #printable}, but line breaks and tabs stay. So whoever builds the lines must escape
+   * the texts of users in them, or those could forge a line.
+   */
+  public static String printableLines(String text) {
+    return printable(text, "\n\t");
+  }
+
+  private static String printable(String text, String kept) {
+    if (text.chars().allMatch(c -> (c >= ' ' && c < 0x7f) || kept.indexOf(c) >= 0)) {
       return text;
     }
     StringBuilder shown = new StringBuilder();
     text.codePoints()
         .forEach(
             c -> {
-              if (BytesText.isPrintable(c)) {
+              if (BytesText.isPrintable(c) || kept.indexOf(c) >= 0) {
                 shown.appendCodePoint(c);
               } else if (FIRST <= c && c <= LAST) {
                 shown.append("\\x%02x".formatted(c & 0xff));

@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * Rows under a header, with columns aligned by spaces: numbers to the right, everything else to the
  * left. It has no lines and no colours, so that people can read it and scripts can grep and cut it.
- * Not thread-safe.
+ * It escapes what cannot be printed. Not thread-safe.
  */
 public final class Table {
   private static final int LEAST_WIDTH = 8;
@@ -42,7 +42,7 @@ public final class Table {
     }
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      row.add(String.valueOf(cell));
+      row.add(RawText.printable(String.valueOf(cell)));
     }
     rows.add(row);
     values.add(Arrays.asList(cells));

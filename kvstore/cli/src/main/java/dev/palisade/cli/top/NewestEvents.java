@@ -59,7 +59,7 @@ final class NewestEvents {
   private static Optional<String> describe(NodeEvent event) {
     if (event.hasLog() && !event.getLog().getLevel().equals("INFO")) {
       String text = event.getLog().getId() + " " + event.getLog().getMessage();
-      return Optional.of(text.replaceAll("\\p{Cntrl}", " ").strip());
+      return Optional.of(text.strip());
     }
     if (event.getRole().getRole().equals("leader")) {
       return Optional.of("leads term " + event.getRole().getTerm());

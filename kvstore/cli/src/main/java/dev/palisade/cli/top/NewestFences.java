@@ -2,7 +2,6 @@ package dev.palisade.cli.top;
 
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
-import dev.palisade.cli.output.RawText;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.FenceHistory.Refusal;
 import dev.palisade.client.FenceList;
@@ -49,6 +48,6 @@ final class NewestFences {
   }
 
   private static String shown(String name) {
-    return name.isEmpty() ? "(unnamed)" : BytesText.ESCAPED.show(RawText.encode(name));
+    return name.isEmpty() ? "(unnamed)" : BytesText.showName(name);
   }
 }

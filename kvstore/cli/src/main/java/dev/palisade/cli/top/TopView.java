@@ -70,13 +70,14 @@ abstract class TopView implements Callable<Integer> {
     }
     try (PalisadeClient client = Connection.open(options)) {
       boolean waitsFirst = prepare(client);
-      String clear = options.environment().isTerminal() && times != 1 ? CLEAR : "";
+      boolean clears = options.environment().isTerminal() && times != 1 && !options.wantsJson();
       for (int shown = 0; times == 0 || shown < times; shown++) {
         if (shown > 0 || waitsFirst) {
           Thread.sleep(interval.toMillis());
         }
         Screen screen = look(client);
-        options.show(screen::json, () -> clear + screen.text());
+        options.environment().out().print(clears ? CLEAR : "");
+        options.show(screen::json, screen::text);
         if (options.environment().out().checkError()) {
           break; // The reader has gone, as head does.
         }

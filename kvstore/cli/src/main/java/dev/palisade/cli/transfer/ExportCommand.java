@@ -1,15 +1,18 @@
 package dev.palisade.cli.transfer;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.kv.PastOptions;
 import dev.palisade.cli.output.BytesText;
+import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,10 +102,22 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private static void write(String name, byte[] bytes, JsonGenerator line) {
-    if (Utf8.isWellFormed(bytes)) {
+    if (isBelowDelete(bytes)) {
       line.writeName(name).writeUTF8String(bytes, 0, bytes.length);
+    } else if (Utf8.isWellFormed(bytes)) {
+      line.writeName(name).writeRawValue(Json.quote(new String(bytes, StandardCharsets.UTF_8)));
     } else {
       line.writeBinaryProperty(name + "_base64", bytes);
     }
+  }
+
+  /** The generator is faster, but escapes no control code from DEL on. */
+  private static boolean isBelowDelete(byte[] bytes) {
+    for (byte each : bytes) {
+      if (Byte.toUnsignedInt(each) >= Ascii.DEL) {
+        return false;
+      }
+    }
+    return true;
   }
 }

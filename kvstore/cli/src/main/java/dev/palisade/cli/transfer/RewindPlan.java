@@ -6,6 +6,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Failures;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.RawText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeException;
@@ -141,7 +142,9 @@ final class RewindPlan {
   String advice() {
     return obstacle == null
         ? "nothing was changed; --yes makes these changes\n"
-        : "nothing was changed, and --yes would fail: " + obstacle.getMessage() + "\n";
+        : "nothing was changed, and --yes would fail: "
+            + RawText.printable(String.valueOf(obstacle.getMessage()))
+            + "\n";
   }
 
   boolean isPossible() {

@@ -32,6 +32,16 @@ class EventIdsTest {
   }
 
   @Test
+  void aQuotedTextNeitherSteersTheTerminalNorForgesALine() {
+    log(Logs.Format.TEXT).warn("refused {}", "a\033[31m\nb", new IllegalStateException("c\033"));
+    assertThat(written())
+        .contains("refused a\\x1b[31m\\x0ab\n", "IllegalStateException: c\\x1b\n\tat ")
+        .doesNotContain("\033");
+    log(Logs.Format.JSON).warn("refused {}", "a\u009b\nb");
+    assertThat(written()).contains("a\\u009b\\nb").endsWith("}\n").hasLineCount(1);
+  }
+
+  @Test
   void anEventThatRepeatsIsLeftOut() {
     Logger log = log(Logs.Format.TEXT);
     for (int i = 0; i < 100; i++) {
