@@ -141,6 +141,7 @@ public final class Space {
   private final ReclaimPlan plan = new ReclaimPlan();
   private volatile View view = View.outdated(StateBudget.NONE, 0);
   private volatile Level ofMajority = Level.ENOUGH;
+  private volatile boolean hasPeerWithoutRoom;
 
   /** Of all puts so far. They arrive faster than the usage is measured. */
   private final AtomicLong admittedBytes = new AtomicLong();
@@ -206,6 +207,11 @@ public final class Space {
     ofMajority = level;
   }
 
+  /** Sets whether another member has said lately that its disk has no room. */
+  public void observePeers(boolean isAnyWithoutRoom) {
+    hasPeerWithoutRoom = isAnyWithoutRoom;
+  }
+
   /**
    * Forgets the disks if the measurements have ceased. The operator's limit stays, and all further
    * puts count against it.
@@ -215,6 +221,7 @@ public final class Space {
     if (last.isCurrent() && nowNanos - measuredNanos > VALID_NANOS) {
       view = View.outdated(last.measured().state(), last.seenBytes());
       ofMajority = Level.ENOUGH;
+      hasPeerWithoutRoom = false;
     }
   }
 
@@ -253,6 +260,11 @@ public final class Space {
   /** Whether young revisions are compacted too. */
   public boolean cutsHistory() {
     return view.cutsHistory();
+  }
+
+  /** Whether a history without a bound is cut, because it would fill another member's disk. */
+  public boolean cutsHistoryForPeer() {
+    return hasPeerWithoutRoom && measured().mayCutHistory();
   }
 
   /** Whether the log may stay for an archive. The last pass before a refusal drops it. */

@@ -65,6 +65,7 @@ public final class PeerSpace {
     List<NodeId> storing = storingVoters(status);
     Level ofMajority = ofMajority(own, storing);
     space.observeMajority(ofMajority.isWorseThan(own) ? ofMajority : Level.ENOUGH);
+    space.observePeers(notices.values().stream().anyMatch(each -> each.level() != Level.ENOUGH));
 
     // Another leader may reach the voters that this one does not.
     if (storing.isEmpty()

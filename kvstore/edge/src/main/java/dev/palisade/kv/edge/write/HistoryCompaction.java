@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.write;
 
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.InternalCommand;
 import dev.palisade.kv.state.KvStateMachine;
@@ -25,6 +26,7 @@ public final class HistoryCompaction {
 
   private final long keepRevisions;
   private final boolean keepsSum;
+  private final boolean keepsAll;
   private final LeastAge leastAge;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
@@ -37,7 +39,8 @@ public final class HistoryCompaction {
    * Creates it for this length of history.
    *
    * @param keepRevisions how many of the newest revisions stay readable; 0 for all
-   * @param keepSeconds younger revisions stay too, while there is room
+   * @param keepSeconds younger revisions stay too, while there is room. With {@link
+   *     EdgeSettings#KEEP_ALL}, the default applies only while a node lacks room
    * @param keepsSum whether {@code keepRevisions} counts only the revisions that are older
    */
   public HistoryCompaction(
@@ -45,7 +48,8 @@ public final class HistoryCompaction {
     this.keepRevisions = keepRevisions;
     this.keepsSum = keepsSum;
     this.space = space;
-    leastAge = new LeastAge(keepSeconds, time);
+    keepsAll = keepSeconds == EdgeSettings.KEEP_ALL;
+    leastAge = new LeastAge(keepsAll ? EdgeSettings.DEFAULT_KEEP_SECONDS : keepSeconds, time);
   }
 
   /** Lets the revisions age, in every role. One caller at a time. */
@@ -65,6 +69,9 @@ public final class HistoryCompaction {
 
   /** The next compaction of this state, or null. Called by the applying thread. */
   public @Nullable PendingProposal<Outcome> next(KvStateMachine machine, long deadlineNanos) {
+    if (keepsAll && !space.cutsHistory() && !space.cutsHistoryForPeer()) {
+      return null;
+    }
     long newest = machine.ordinalOf(machine.revision());
     long compacted = machine.ordinalOf(machine.compactedRevision());
     if (newest - keepRevisions <= compacted) {
@@ -73,6 +80,9 @@ public final class HistoryCompaction {
     long mostToCompact = machine.ordinalOf(leastAge.mostToCompact(machine));
     long counted = keepsSum ? mostToCompact : Math.min(newest, mostToCompact + keepRevisions);
     PendingProposal<Outcome> due = next(counted, compacted, machine::revisionOf, deadlineNanos);
+    if (due != null && keepsAll) {
+      cutAtHlc = machine.lastHlc();
+    }
     if (due != null || counted == newest || !space.cutsHistory()) {
       return due;
     }

@@ -56,6 +56,15 @@ class PeerSpaceTest {
     assertThat(WireErrors.isOutOfSpace(put().getError())).isTrue();
   }
 
+  @Test
+  void theLeaderKnowsWhileAnyFollowerLacksRoomForTheHistory() {
+    look(2, first);
+    assertThat(leader.edge.space().cutsHistoryForPeer()).isTrue();
+
+    look(2);
+    assertThat(leader.edge.space().cutsHistoryForPeer()).isFalse();
+  }
+
   private void look(int times, Node... full) {
     for (int i = 0; i < times; i++) {
       for (Node node : cluster.nodes) {

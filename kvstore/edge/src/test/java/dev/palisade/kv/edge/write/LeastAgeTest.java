@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 class LeastAgeTest {
   private static final long HOUR_MILLIS = 3_600_000;
 
-  private OneNode node = leading(false);
+  private OneNode node = leading(60, false);
   private TestClient client = new TestClient(node);
 
   LeastAgeTest() throws IOException {}
 
   @Test
   void theSumKeepsWhatACompactionByRevisionAMinuteAgoWouldHaveLeft() throws IOException {
-    node = leading(true);
+    node = leading(60, true);
     client = new TestClient(node);
     write(20);
     node.sleep(59_000);
@@ -105,6 +105,44 @@ class LeastAgeTest {
   }
 
   @Test
+  void aNodeThatKeepsAllCutsTheHistoryOnlyWhileItIsShortOfRoom() throws IOException {
+    keepAll();
+    write(20);
+    node.sleep(24 * HOUR_MILLIS);
+    useOfLimit(69);
+    write(20);
+    assertThat(oldestReadable()).isEqualTo(1);
+    assertThat(node.edge.isHistoryCutShort()).isFalse();
+
+    useOfLimit(71);
+    node.pass(200);
+    assertThat(oldestReadable()).as("the newest is 41").isEqualTo(36);
+    assertThat(node.edge.isHistoryCutShort()).isTrue();
+
+    useOfLimit(10);
+    write(20);
+    node.sleep(HOUR_MILLIS);
+    write(1);
+    assertThat(oldestReadable()).isEqualTo(36);
+    assertThat(node.edge.isHistoryCutShort()).isFalse();
+  }
+
+  @Test
+  void anotherMembersFullDiskCostsOnlyTheHistoryBeyondTenMinutes() throws IOException {
+    keepAll();
+    write(20);
+    node.sleep(601_000);
+    useOfLimit(10);
+    write(20);
+
+    node.edge.space().observePeers(true);
+    node.pass(200);
+
+    assertThat(oldestReadable()).as("21 was the newest ten minutes ago").isEqualTo(20);
+    assertThat(node.edge.isHistoryCutShort()).isTrue();
+  }
+
+  @Test
   void droppingOldRevisionsOnAFullDiskCutsNothingShort() throws IOException {
     write(20);
     node.sleep(61_000);
@@ -158,7 +196,12 @@ class LeastAgeTest {
     assertThat(canRead(newest - 12)).isFalse();
   }
 
-  private static OneNode leading(boolean keepsSum) throws IOException {
+  private void keepAll() throws IOException {
+    node = leading(EdgeSettings.KEEP_ALL, false);
+    client = new TestClient(node);
+  }
+
+  private static OneNode leading(long keepSeconds, boolean keepsSum) throws IOException {
     EdgeSettings usual = OneNode.SETTINGS;
     return OneNode.leading(
         new EdgeSettings(
@@ -167,7 +210,7 @@ class LeastAgeTest {
             32 << 20,
             500,
             5,
-            60,
+            keepSeconds,
             keepsSum,
             ClientLimits.STANDARD));
   }

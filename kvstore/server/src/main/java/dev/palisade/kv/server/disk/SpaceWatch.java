@@ -176,7 +176,10 @@ public final class SpaceWatch {
     }
     isHistoryCutShort = !isHistoryCutShort;
     if (isHistoryCutShort) {
-      LOG.warn("cutting the history short for lack of room: {}", space.describe());
+      boolean isForPeer = space.cutsHistoryForPeer() && !space.cutsHistory();
+      LOG.warn(
+          "cutting the history short for lack of room: {}",
+          isForPeer ? "the disk of another member is nearly full" : space.describe());
     } else {
       LOG.info("this node no longer cuts the history short: {}", space.describe());
     }
