@@ -22,6 +22,7 @@ import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,8 @@ public final class NamedArchive implements AutoCloseable {
   private final GlobalOptions options;
   private final ClusterArchive archive;
 
-  public NamedArchive(GlobalOptions options, String name, KeyFile keyFile) throws IOException {
+  public NamedArchive(GlobalOptions options, String name, KeyFile keyFile, BucketOptions bucket)
+      throws IOException {
     this.options = options;
     if (Files.isRegularFile(options.environment().path(name))) {
       throw new IllegalArgumentException(
@@ -52,7 +54,9 @@ public final class NamedArchive implements AutoCloseable {
     BackupKey key = keyFile.read(options);
     String place =
         ArchiveTarget.isAddress(name) ? name : options.environment().path(name).toString();
-    ArchiveTarget target = ArchiveTarget.open(place, options.environment().variables());
+    ArchiveTarget target =
+        ArchiveTarget.open(
+            place, options.environment().variables(), bucket.isInsecure(), Jobs.withoutNode());
     try {
       archive = ClusterArchive.find(target, key);
     } catch (IOException e) {

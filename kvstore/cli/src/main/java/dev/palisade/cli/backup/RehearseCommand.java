@@ -36,8 +36,9 @@ final class RehearseCommand {
           "How long to wait for the archive to get the cluster's last entry. Default: 90s.")
   private Duration patience = Duration.ofSeconds(90);
 
-  void run(GlobalOptions options, KeyFile keyFile) throws IOException, InterruptedException {
-    try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+  void run(GlobalOptions options, KeyFile keyFile, BucketOptions bucket)
+      throws IOException, InterruptedException {
+    try (NamedArchive archive = new NamedArchive(options, name, keyFile, bucket)) {
       long baseBytes = archive.newestBaseBytes();
       Reference reference = askCluster(options, archive.clusterId());
       options.progress("waiting for the archive to get entry " + reference.index() + " …");

@@ -232,9 +232,10 @@ public final class SnapshotCommand extends ParentCommand {
   void list(
       @Parameters(paramLabel = "ARCHIVE", description = "A folder, or s3://BUCKET/PREFIX.")
           String name,
-      @Mixin KeyFile keyFile)
+      @Mixin KeyFile keyFile,
+      @Mixin BucketOptions bucket)
       throws IOException {
-    try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+    try (NamedArchive archive = new NamedArchive(options, name, keyFile, bucket)) {
       archive.list();
     }
   }
@@ -267,11 +268,12 @@ public final class SnapshotCommand extends ParentCommand {
               description = "The backup, or the folder or bucket of an archive.")
           String name,
       @Option(names = "--deep", description = "Recompute the hash of the state.") boolean deep,
-      @Mixin KeyFile keyFile)
+      @Mixin KeyFile keyFile,
+      @Mixin BucketOptions bucket)
       throws IOException {
     EtcdFile.refuseDataFolder(options.environment().path(name));
     if (NamedArchive.isOne(options, name)) {
-      try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+      try (NamedArchive archive = new NamedArchive(options, name, keyFile, bucket)) {
         archive.verify(deep);
       }
       return;
@@ -308,9 +310,10 @@ public final class SnapshotCommand extends ParentCommand {
             + " restores it in $TMPDIR, and recomputes the hash from every row. It changes neither"
             + " the cluster nor the archive. Exits with 1 if the hashes differ, or it meets damage."
       })
-  void rehearse(@Mixin RehearseCommand rehearsal, @Mixin KeyFile keyFile)
+  void rehearse(
+      @Mixin RehearseCommand rehearsal, @Mixin KeyFile keyFile, @Mixin BucketOptions bucket)
       throws IOException, InterruptedException {
-    rehearsal.run(options, keyFile);
+    rehearsal.run(options, keyFile, bucket);
   }
 
   @Command(
@@ -357,7 +360,8 @@ public final class SnapshotCommand extends ParentCommand {
           String members,
       @Mixin PastOptions past,
       @Mixin KeepRevisions revisions,
-      @Mixin KeyFile keyFile)
+      @Mixin KeyFile keyFile,
+      @Mixin BucketOptions bucket)
       throws IOException {
     Path folder = options.environment().path(data);
     EtcdFile.refuseDataFolder(options.environment().path(name));
@@ -365,7 +369,7 @@ public final class SnapshotCommand extends ParentCommand {
     revisions.warn(options);
     Restored restored =
         NamedArchive.isOne(options, name)
-            ? fromArchive(name, keyFile, past, cluster.node(), folder)
+            ? fromArchive(name, keyFile, bucket, past, cluster.node(), folder)
             : fromFile(fileOf(name, past), keyFile, revisions, cluster, folder);
     boolean keepsRevisions = NewNode.jumpOf(folder) == null;
     StateSummary state = restored.state();
@@ -439,7 +443,12 @@ public final class SnapshotCommand extends ParentCommand {
   }
 
   private Restored fromArchive(
-      String name, KeyFile keyFile, PastOptions past, NewNode node, Path folder)
+      String name,
+      KeyFile keyFile,
+      BucketOptions bucket,
+      PastOptions past,
+      NewNode node,
+      Path folder)
       throws IOException {
     Optional<String> sameMoment = past.repeatableOption();
     if (sameMoment.isPresent()) {
@@ -448,7 +457,7 @@ public final class SnapshotCommand extends ParentCommand {
           "a time ago would restore another state on each node; give every node "
               + sameMoment.get());
     }
-    try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+    try (NamedArchive archive = new NamedArchive(options, name, keyFile, bucket)) {
       if (past.point().isEmpty()) { // The newest moment may change between two nodes.
         throw new CommandFailed(
             ExitCode.USAGE,

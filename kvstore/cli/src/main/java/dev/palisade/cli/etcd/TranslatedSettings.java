@@ -50,7 +50,7 @@ final class TranslatedSettings {
 
   void setDefault(ConfigKey key, Object value) {
     if (!environment.containsKey(key.environmentName()) && !values.containsKey(key.key())) {
-      set(key, new FlagValue(value.toString(), "the defaults of 'palisade etcd'"));
+      set(key, new FlagValue(value.toString(), ServerConfig.DEFAULTS_OF_ETCD));
     }
   }
 

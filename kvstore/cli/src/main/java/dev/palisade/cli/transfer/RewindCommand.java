@@ -1,6 +1,7 @@
 package dev.palisade.cli.transfer;
 
 import com.google.common.collect.Iterators;
+import dev.palisade.cli.backup.BucketOptions;
 import dev.palisade.cli.backup.KeyFile;
 import dev.palisade.cli.backup.NamedArchive;
 import dev.palisade.cli.backup.Scratch;
@@ -79,6 +80,7 @@ public final class RewindCommand implements Callable<Integer> {
   @Mixin private PastOptions past = new PastOptions();
   @Mixin private FenceOptions fences = new FenceOptions();
   @Mixin private KeyFile keyFile = new KeyFile();
+  @Mixin private BucketOptions bucket = new BucketOptions();
 
   public RewindCommand(GlobalOptions options) {
     this.options = options;
@@ -105,7 +107,7 @@ public final class RewindCommand implements Callable<Integer> {
             new Pages(client, range, ReadOptions.linearizable()));
       } else {
         StateBuilder state = StateBuilder.in(scratch.resolve("state"));
-        try (NamedArchive named = new NamedArchive(options, archive, keyFile)) {
+        try (NamedArchive named = new NamedArchive(options, archive, keyFile, bucket)) {
           past.requireTimeAfterFirstWrite(named.restoreKeys(point, state).revision());
         }
         try (RocksStore store = RocksStore.view(state.database());

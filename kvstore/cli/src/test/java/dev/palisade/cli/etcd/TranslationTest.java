@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.palisade.kv.server.Bootstrap;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.config.BackupSettings;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdServices;
@@ -381,6 +382,16 @@ class TranslationTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> settingsOf("--config-file etcd.yml"))
         .withMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', false", "PALISADE_INSECURE=true, true"})
+  void onlyTheOperatorAllowsABucketWithoutTls(String variable, boolean isAllowed)
+      throws IOException {
+    Translation flags = translate("PALISADE_BACKUP_TO=s3://bucket " + variable);
+
+    assertThat(Bootstrap.provisional(ids -> flags.config(ids, ProcessMemory.STANDARD)).backup())
+        .returns(isAllowed, BackupSettings::isInsecure);
   }
 
   @Test

@@ -24,7 +24,7 @@ public interface ArchiveTarget extends Archive {
   }
 
   /**
-   * Opens a target without using it.
+   * Opens a target without using it. Every call to a bucket at http:// on another machine fails.
    *
    * @param target the path of a folder, or as {@link S3Address} reads it
    * @param variables of the environment, for a bucket's credentials
@@ -32,13 +32,18 @@ public interface ArchiveTarget extends Archive {
    *     CA
    */
   static ArchiveTarget open(String target, Map<String, String> variables) {
-    return open(target, variables, Jobs.withoutNode());
+    return open(target, variables, false, Jobs.withoutNode());
   }
 
-  /** The same for a node. */
-  static ArchiveTarget open(String target, Map<String, String> variables, Jobs jobs) {
+  /**
+   * The same, with the jobs of a node.
+   *
+   * @param isInsecure whether every bucket may be at http://
+   */
+  static ArchiveTarget open(
+      String target, Map<String, String> variables, boolean isInsecure, Jobs jobs) {
     return isAddress(target)
-        ? new BucketTarget(S3Address.parse(target), variables)
+        ? new BucketTarget(S3Address.parse(target), variables, isInsecure)
         : new FolderTarget(Path.of(target), jobs);
   }
 }

@@ -33,11 +33,11 @@ final class BucketTarget implements ArchiveTarget {
   private final HedgedCalls puts = new HedgedCalls(HEDGE_AFTER, MOST_SILENCE);
   private final HedgedCalls others = new HedgedCalls(HEDGE_AFTER, MOST_SILENCE);
 
-  BucketTarget(S3Address address, Map<String, String> variables) {
+  BucketTarget(S3Address address, Map<String, String> variables, boolean isInsecure) {
     this.address = address;
     try {
       credentials = BucketCredentials.of(address, variables);
-      client = S3Clients.open(address, credentials, variables);
+      client = S3Clients.open(address, credentials, variables, isInsecure);
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

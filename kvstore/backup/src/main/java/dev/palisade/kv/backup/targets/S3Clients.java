@@ -43,7 +43,10 @@ final class S3Clients {
   private S3Clients() {}
 
   static S3Client open(
-      S3Address address, BucketCredentials credentials, Map<String, String> variables)
+      S3Address address,
+      BucketCredentials credentials,
+      Map<String, String> variables,
+      boolean isInsecure)
       throws IOException {
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder().connectionTimeout(TIMEOUT).socketTimeout(TIMEOUT);
@@ -75,6 +78,9 @@ final class S3Clients {
                 s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
             .overrideConfiguration(
                 settings -> {
+                  if (!isInsecure) {
+                    settings.addExecutionInterceptor(new PlainTextCheck());
+                  }
                   settings.addExecutionInterceptor(new DryRun());
                   if (credentials.areFromFile()) {
                     // The SDK must not read the file again, and fail while it is being renewed.

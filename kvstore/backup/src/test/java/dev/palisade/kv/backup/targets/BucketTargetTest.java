@@ -252,10 +252,38 @@ class BucketTargetTest {
                 dry -> dry.putExecutionAttribute(S3Clients.DRY_RUN, true).addPlugin(plugin))
             .build();
 
-    try (S3Client client = S3Clients.open(address, BucketCredentials.of(address, KEYS), KEYS)) {
+    try (S3Client client =
+        S3Clients.open(address, BucketCredentials.of(address, KEYS), KEYS, false)) {
       assertThatThrownBy(() -> client.getObject(get)).hasMessageContaining("dry run");
     }
     assertThat(asked).containsExactly(URI.create(url));
+  }
+
+  /** A dry run ends just before it would be sent, so these addresses get nothing. */
+  @ParameterizedTest
+  @CsvSource({
+    "http://192.0.2.1:9000, false, refused to use http://192.0.2.1 without TLS",
+    "http://[2001:db8::1]:9000, false, allow this with --insecure=true",
+    "http://192.0.2.1:9000, true, dry run",
+    "https://192.0.2.1:9000, false, dry run",
+    "http://127.0.0.2:9000, false, dry run",
+    "http://[::1]:9000, false, dry run",
+    "http://localhost:9000, false, dry run"
+  })
+  void plainTextLeavesTheMachineOnlyIfThatIsAllowed(String endpoint, boolean isInsecure, String end)
+      throws IOException {
+    S3Address address = S3Address.parse("s3://bucket?region=r&endpoint=" + endpoint);
+    GetObjectRequest get =
+        GetObjectRequest.builder()
+            .bucket("bucket")
+            .key("a")
+            .overrideConfiguration(dry -> dry.putExecutionAttribute(S3Clients.DRY_RUN, true))
+            .build();
+
+    try (S3Client client =
+        S3Clients.open(address, BucketCredentials.of(address, KEYS), KEYS, isInsecure)) {
+      assertThatThrownBy(() -> client.getObject(get)).hasMessageContaining(end);
+    }
   }
 
   @ParameterizedTest

@@ -101,7 +101,7 @@ public final class ContinuousBackup {
     this.config = config;
     this.settings = settings;
     key = settings.keyFile() == null ? null : readKey(settings.keyFile());
-    target = ArchiveTarget.open(settings.target(), System.getenv(), jobs);
+    target = ArchiveTarget.open(settings.target(), System.getenv(), settings.isInsecure(), jobs);
     Worker shipper = jobs.start(SHIPPER);
     jobs.atStop(() -> shipper.execute(this::finish));
     workers =

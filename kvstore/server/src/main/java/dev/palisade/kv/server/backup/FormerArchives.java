@@ -18,6 +18,7 @@ import dev.palisade.kv.state.StateSummary;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.clock.Hlc;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck;
 import dev.palisade.raft.replica.bootstrap.ArchiveCheck.Description;
 import java.io.IOException;
@@ -115,6 +116,7 @@ public record FormerArchives(BackupSettings settings) {
   }
 
   private ArchiveTarget open() throws IOException {
-    return ArchiveTarget.open(settings.target(), System.getenv());
+    return ArchiveTarget.open(
+        settings.target(), System.getenv(), settings.isInsecure(), Jobs.withoutNode());
   }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Where and how a cluster keeps its archive.
  *
  * @param target a folder or a bucket
+ * @param isInsecure whether the bucket may be at http:// on another machine
  * @param keyFile null for no encryption
  * @param backlogBytes how much log a node keeps while the archive lacks it
  * @param checkSeconds how often the leader reads every object; 0 for never
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupSettings(
     String target,
+    boolean isInsecure,
     @Nullable Path keyFile,
     long keepSeconds,
     long backlogBytes,
@@ -39,6 +41,9 @@ public record BackupSettings(
     BackupSettings settings =
         new BackupSettings(
             target,
+            // 'palisade etcd' sets it for the URLs in etcd's flags, which say nothing of a bucket.
+            given.isTrue(ConfigKey.INSECURE)
+                && !given.get(ConfigKey.INSECURE).source().endsWith(ServerConfig.DEFAULTS_OF_ETCD),
             given.get(ConfigKey.BACKUP_KEY_FILE).value().isBlank()
                 ? null
                 : given.path(ConfigKey.BACKUP_KEY_FILE),

@@ -51,8 +51,7 @@ public enum ConfigKey {
   INSECURE(
       Group.FIRST_CLUSTER,
       flag(false),
-      "true lets a node without tls listen on addresses that other machines can reach: anyone who"
-          + " can reach them can read and change all data"),
+      "true lets a node without tls listen on addresses that other machines can reach, and lets backup-to be a bucket at http:// on another machine: anyone on the network can then read and change all data"),
   LISTEN_PEERS(
       Group.ADDRESSES,
       TEXT.orEmpty(),

@@ -53,6 +53,8 @@ public record ServerConfig(
     Logs logs,
     String shown,
     List<String> warnings) {
+  /** The source of a value that {@code palisade etcd} sets without being asked. */
+  public static final String DEFAULTS_OF_ETCD = "the defaults of 'palisade etcd'";
 
   /**
    * The addresses of this machine on which a node listens.
