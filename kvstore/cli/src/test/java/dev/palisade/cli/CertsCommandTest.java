@@ -43,6 +43,7 @@ class CertsCommandTest {
     assertRefused(ExitCode.ERROR, "there is already a CA", "init");
     assertRefused(ExitCode.USAGE, "invalid host 'db1:7001'", "node", "1", "db1:7001");
     assertRefused(ExitCode.USAGE, "invalid client name 'a b'", "client", "a b");
+    assertRefused(ExitCode.USAGE, "invalid monitor name '../a'", "monitor", "../a");
     assertRefused(ExitCode.USAGE, "expected 1 to 3650", "rotate", "--days=0");
     assertRefused(ExitCode.ERROR, "there is no certificate node-9", "revoke", "node-9");
   }

@@ -5,22 +5,31 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whom a certificate stands for: the URI {@code spiffe://CLUSTER/node/ID} or {@code
- * spiffe://CLUSTER/client/NAME} among its subject alternative names.
+ * Whom a certificate stands for: the URI {@code spiffe://CLUSTER/node/ID}, {@code
+ * spiffe://CLUSTER/client/NAME} or {@code spiffe://CLUSTER/monitor/NAME} among its subject
+ * alternative names.
  *
  * @param clusterId the id of the cluster
- * @param name the id or the name of the node, or the name of the client
+ * @param name the id or the name of the node, or the name of the client or monitor
  */
 public record CertificateName(long clusterId, Kind kind, String name) {
-  /** The two kinds of callers. */
+  /** The kinds of callers. */
   public enum Kind {
     NODE,
-    CLIENT
+    CLIENT,
+    /** May read only metrics and health checks. */
+    MONITOR;
+
+    /** How URIs, subjects and the names of folders spell it. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /** The names of members that a certificate can have. None looks like an id. */
@@ -33,7 +42,10 @@ public record CertificateName(long clusterId, Kind kind, String name) {
       Pattern.compile(
           "spiffe://([1-9][0-9]{0,18})/(?:node/([1-9][0-9]{0,8}|"
               + MEMBER
-              + ")|client/([A-Za-z0-9._-]{1,64}))");
+              + ")|(client|monitor)/([A-Za-z0-9._-]{1,64}))");
+
+  /** Wider than {@link #FORM}: a mistake in a monitor's URI must not make it a client. */
+  private static final Pattern OF_MONITOR = Pattern.compile("spiffe://[0-9]+/monitor(/.*)?");
 
   /** In X.509, the type of a subject alternative name that is a URI. */
   private static final int URI_NAME = 6;
@@ -70,14 +82,26 @@ public record CertificateName(long clusterId, Kind kind, String name) {
    *     hyphens and underscores, or more than 64
    */
   public static CertificateName ofClient(long clusterId, String name) {
-    CertificateName created = new CertificateName(clusterId, Kind.CLIENT, name);
-    if (!FORM.matcher(created.uri()).matches()) {
+    return new CertificateName(clusterId, Kind.CLIENT, name).checked();
+  }
+
+  /** The same for a monitor. */
+  public static CertificateName ofMonitor(long clusterId, String name) {
+    return new CertificateName(clusterId, Kind.MONITOR, name).checked();
+  }
+
+  private CertificateName checked() {
+    if (!FORM.matcher(uri()).matches()) {
       throw new IllegalArgumentException(
-          "invalid client name '"
-              + name
-              + "'; expected 1 to 64 letters, digits, dots, hyphens or underscores");
+          "invalid %s name '%s'; expected 1 to 64 letters, digits, dots, hyphens or underscores"
+              .formatted(kind.word(), name));
     }
-    return created;
+    return this;
+  }
+
+  /** Whether the certificate has the URI of a monitor, whatever other names it has. */
+  static boolean namesMonitor(X509Certificate certificate) throws CertificateException {
+    return HolderNames.uris(certificate).stream().anyMatch(OF_MONITOR.asMatchPredicate());
   }
 
   /**
@@ -104,10 +128,11 @@ public record CertificateName(long clusterId, Kind kind, String name) {
     } catch (NumberFormatException tooLarge) {
       return Optional.empty();
     }
-    return Optional.of(
-        matcher.group(2) != null
-            ? new CertificateName(clusterId, Kind.NODE, matcher.group(2))
-            : new CertificateName(clusterId, Kind.CLIENT, matcher.group(3)));
+    if (matcher.group(2) != null) {
+      return Optional.of(new CertificateName(clusterId, Kind.NODE, matcher.group(2)));
+    }
+    Kind kind = Kind.valueOf(matcher.group(3).toUpperCase(Locale.ROOT));
+    return Optional.of(new CertificateName(clusterId, kind, matcher.group(4)));
   }
 
   /**
@@ -135,7 +160,7 @@ public record CertificateName(long clusterId, Kind kind, String name) {
 
   /** The URI in the certificate. */
   public String uri() {
-    return SCHEME + clusterId + (kind == Kind.NODE ? "/node/" : "/client/") + name;
+    return SCHEME + clusterId + "/" + kind.word() + "/" + name;
   }
 
   @Override

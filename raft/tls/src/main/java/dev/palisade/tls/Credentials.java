@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -29,12 +30,14 @@ import org.jspecify.annotations.Nullable;
  * @param keys the program's own, then the one for dialling if that is another; empty for a client
  *     without a certificate
  * @param authorities accepts what the authorities may vouch for
+ * @param monitoring the CAs that vouch only for monitors; null if there are none
  * @param revoked the lists of revoked certificates
  * @param dropsExpired whether a CA counts only while it is valid; the JDK ignores its dates
  */
 record Credentials(
     List<CertifiedKey> keys,
     Authorities authorities,
+    @Nullable Authorities monitoring,
     List<RevocationList> revoked,
     boolean dropsExpired) {
 
@@ -62,22 +65,41 @@ record Credentials(
       }
       boolean isByPath = files.folder() == null && files.authorities() != null;
       Authorities authorities = new Authorities(trusting(anchors), rules.acceptsAsEtcd());
-      return new Credentials(List.copyOf(keys), authorities, List.of(), isByPath)
+      Authorities monitoring = monitoringOf(files, contents, authorities);
+      return new Credentials(List.copyOf(keys), authorities, monitoring, List.of(), isByPath)
           .alsoRefusing(files, contents);
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
     }
   }
 
+  private static @Nullable Authorities monitoringOf(
+      TlsFiles files, TlsFiles.Contents contents, Authorities ofClients) throws IOException {
+    String text = contents.of(files.monitoring());
+    if (text.isBlank()) {
+      return null;
+    }
+    String file = files.nameOf(files.monitoring());
+    Authorities monitoring =
+        new Authorities(trusting(Pem.certificates(file, text)), ofClients.acceptsAsEtcd());
+    Optional<String> shared = monitoring.sharedWith(ofClients);
+    if (shared.isPresent()) {
+      throw new IOException(
+          "the CA %s in %s is also in %s, or above or below one of those; give monitoring a CA of its own"
+              .formatted(shared.get(), file, files.nameOf(files.authorities())));
+    }
+    return monitoring;
+  }
+
   static Credentials selfSigned(CertifiedKey key) {
     return new Credentials(
-        List.of(key), new Authorities(trusting(key.chain()), false), List.of(), false);
+        List.of(key), new Authorities(trusting(key.chain()), false), null, List.of(), false);
   }
 
   /** These credentials, which also trust the own certificate and the CAs in its file. */
   Credentials alsoTrustingItself() {
     return new Credentials(
-        keys, authoritiesOf(both(own().chain(), trusted())), revoked, dropsExpired);
+        keys, authoritiesOf(both(own().chain(), trusted())), monitoring, revoked, dropsExpired);
   }
 
   /** The authorities for a handshake at this time. */
@@ -92,6 +114,23 @@ record Credentials(
       throw new CertificateException("every trusted CA has expired, or is not valid yet");
     }
     return valid.size() == all.size() ? authorities : authoritiesOf(valid);
+  }
+
+  /** The CAs of monitoring if one of them is above this chain, which may still be invalid. */
+  Optional<Authorities> monitoringAbove(X509Certificate[] chain) {
+    return Optional.ofNullable(monitoring)
+        .filter(each -> !CertificatePath.all(Arrays.asList(chain), each.trusted()).isEmpty());
+  }
+
+  /** Whether the holder of this chain may read only metrics and health checks. */
+  boolean isOfMonitor(X509Certificate[] chain) throws CertificateException {
+    return chain.length > 0
+        && (CertificateName.namesMonitor(chain[0]) || monitoringAbove(chain).isPresent());
+  }
+
+  /** The CAs of clients and those of monitors. */
+  List<X509Certificate> allAuthorities() {
+    return monitoring == null ? trusted() : both(trusted(), monitoring.trusted());
   }
 
   private Authorities authoritiesOf(List<X509Certificate> anchors) {
@@ -124,8 +163,9 @@ record Credentials(
 
   /** These credentials, which also refuse what the lists in these contents revoke. */
   Credentials alsoRefusing(TlsFiles files, TlsFiles.Contents contents) throws IOException {
-    List<RevocationList> lists = RevocationList.read(files, contents, both(chains(), trusted()));
-    return new Credentials(keys, authorities, both(revoked, lists), dropsExpired);
+    List<RevocationList> lists =
+        RevocationList.read(files, contents, both(chains(), allAuthorities()));
+    return new Credentials(keys, authorities, monitoring, both(revoked, lists), dropsExpired);
   }
 
   /**
@@ -154,7 +194,7 @@ record Credentials(
    */
   private List<X509Certificate> withAuthorities(List<X509Certificate> shown) {
     List<X509Certificate> all = new ArrayList<>(shown);
-    List<X509Certificate> trusted = trusted();
+    List<X509Certificate> trusted = allAuthorities();
     for (int i = 0; i < all.size(); i++) {
       X509Certificate issued = all.get(i);
       trusted.stream()

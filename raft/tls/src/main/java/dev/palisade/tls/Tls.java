@@ -277,7 +277,7 @@ public final class Tls implements AutoCloseable {
 
   /**
    * For a node's port for clients: accepts every certificate of the authorities, unless it names
-   * another cluster.
+   * another cluster or a monitor.
    */
   public SslContext acceptingClients(long clusterId) {
     return accepting(ClientAuth.REQUIRE, ofCluster(clusterId));
@@ -290,10 +290,21 @@ public final class Tls implements AutoCloseable {
 
   /**
    * For a node's pages over HTTPS: a visitor need not show a certificate, but one that is shown
-   * must be one that the port for clients accepts.
+   * must be a monitor's, or one that the port for clients accepts. So on such a port, a certificate
+   * must open no page that shows keys.
    */
   public SslContext acceptingVisitors(long clusterId) {
-    return rules.protocols().context(server(ClientAuth.OPTIONAL, ofCluster(clusterId)));
+    Trust trust = Trust.ofVisitors(() -> current, ofCluster(clusterId));
+    return rules.protocols().context(server(ClientAuth.OPTIONAL, trust));
+  }
+
+  /** Whether a visitor has shown the certificate of a monitor. */
+  public boolean isMonitor(SSLSession session) {
+    try {
+      return current.isOfMonitor(Handshakes.chainOf(session));
+    } catch (CertificateException malformed) {
+      return false;
+    }
   }
 
   /** For reading a node's pages: accepts a server whose certificate has the dialled host name. */
@@ -416,20 +427,21 @@ public final class Tls implements AutoCloseable {
   }
 
   private SslContext accepting(ClientAuth certificate, Trust.Rule rule) {
+    Trust trust = new Trust(() -> current, Trust.ServerNames.RULE, rule);
     return rules
         .protocols()
-        .context(GrpcSslContexts.configure(server(certificate, rule), SslProvider.JDK));
+        .context(GrpcSslContexts.configure(server(certificate, trust), SslProvider.JDK));
   }
 
   /** Anybody can get a certificate from the system's CAs, so they never vouch for a caller. */
-  private SslContextBuilder server(ClientAuth certificate, Trust.Rule rule) {
+  private SslContextBuilder server(ClientAuth certificate, Trust trust) {
     if (files.authorities() == null && certificate == ClientAuth.REQUIRE) {
       throw new IllegalStateException("certificates are required, but no CA is given");
     }
     return SslContextBuilder.forServer(keys)
         .sslProvider(SslProvider.JDK)
         .clientAuth(files.authorities() == null ? ClientAuth.NONE : certificate)
-        .trustManager(new Trust(() -> current, Trust.ServerNames.RULE, rule));
+        .trustManager(trust);
   }
 
   private SslContext connecting(

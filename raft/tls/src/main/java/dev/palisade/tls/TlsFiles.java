@@ -90,6 +90,11 @@ public record TlsFiles(
         folder);
   }
 
+  /** The CAs of monitors. Only a folder can have that file, and it may be missing. */
+  @Nullable Path monitoring() {
+    return folder == null ? null : folder.resolve(TlsFolder.MONITORING_AUTHORITIES);
+  }
+
   Contents read() throws IOException {
     Reading reading = readAgain(new Contents(Map.of()));
     if (!reading.failures().isEmpty()) {
@@ -108,12 +113,12 @@ public record TlsFiles(
       } catch (NoSuchFileException e) {
         if (folder == null) {
           failures.add(file + " is missing");
-        } else if (!file.equals(revoked)) {
+        } else if (!file.equals(revoked) && !file.equals(monitoring())) {
           failures.add(
               "%s is missing; the folder of --tls must hold %s, %s and %s"
                   .formatted(file, TlsFolder.AUTHORITIES, TlsFolder.CERTIFICATE, TlsFolder.KEY));
         } else if (failures.isEmpty()) {
-          texts.put(file, ""); // A list that vanishes together with other files was not withdrawn.
+          texts.put(file, ""); // A file that vanishes together with the others was not withdrawn.
         }
       } catch (IOException e) {
         failures.add("cannot read " + file + ": " + e);
@@ -122,13 +127,17 @@ public record TlsFiles(
     return new Reading(new Contents(Map.copyOf(texts)), List.copyOf(failures));
   }
 
-  /** The revocation lists come last. */
+  /** The files that may be missing come last. */
   private List<Path> all() {
     Stream<Path> pairs =
         Stream.of(own, dialling)
             .filter(Objects::nonNull)
             .flatMap(pair -> Stream.of(pair.certificate(), pair.key()));
-    return Stream.of(Stream.ofNullable(authorities), pairs, Stream.ofNullable(revoked))
+    return Stream.of(
+            Stream.ofNullable(authorities),
+            pairs,
+            Stream.ofNullable(monitoring()),
+            Stream.ofNullable(revoked))
         .flatMap(each -> each)
         .distinct()
         .toList();

@@ -20,6 +20,9 @@ public final class TlsFolder {
   /** Revoked certificates of these authorities; may be missing. */
   public static final String REVOKED = "ca.crl";
 
+  /** Other authorities, whose certificates open only metrics and health checks; may be missing. */
+  public static final String MONITORING_AUTHORITIES = "monitoring-ca.crt";
+
   private TlsFolder() {}
 
   /** Whether the folder has neither a certificate nor a key, as for a client with a token. */

@@ -14,7 +14,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * Decides during each handshake whether to trust the other side. One class for every port and every
  * connection, so that none of them skips a check: signed by an authority, valid now, not revoked,
- * meant for this use, and with a name that the rule accepts.
+ * meant for this use, and with a name that the rule accepts. Only {@link #ofVisitors} accepts the
+ * certificate of a monitor.
  */
 final class Trust extends X509ExtendedTrustManager {
   private static final Logger LOG = Logger.getLogger("palisade.tls");
@@ -49,11 +50,23 @@ final class Trust extends X509ExtendedTrustManager {
   private final Supplier<Credentials> current;
   private final ServerNames serverNames;
   private final Rule rule;
+  private final boolean acceptsMonitors;
 
   Trust(Supplier<Credentials> current, ServerNames serverNames, Rule rule) {
+    this(current, serverNames, rule, false);
+  }
+
+  private Trust(
+      Supplier<Credentials> current, ServerNames serverNames, Rule rule, boolean acceptsMonitors) {
     this.current = current;
     this.serverNames = serverNames;
     this.rule = rule;
+    this.acceptsMonitors = acceptsMonitors;
+  }
+
+  /** For a port on which a certificate opens nothing but metrics and health checks. */
+  static Trust ofVisitors(Supplier<Credentials> current, Rule rule) {
+    return new Trust(current, ServerNames.RULE, rule, true);
   }
 
   @Override
@@ -103,13 +116,20 @@ final class Trust extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return current.get().authorities().jdk().getAcceptedIssuers();
+    return acceptsMonitors
+        ? current.get().allAuthorities().toArray(X509Certificate[]::new)
+        : current.get().authorities().jdk().getAcceptedIssuers();
   }
 
   private void check(X509Certificate[] chain, Check check) throws CertificateException {
     Credentials credentials = current.get();
     try {
-      check.run(credentials.authoritiesAt(Instant.now()));
+      check.run(
+          credentials.monitoringAbove(chain).orElse(credentials.authoritiesAt(Instant.now())));
+      if (!acceptsMonitors && credentials.isOfMonitor(chain)) {
+        throw new CertificateException(
+            "it is for monitoring, and opens only the admin port and listen-metrics");
+      }
       credentials.requireNotRevoked(chain);
       rule.check(chain[0]);
     } catch (CertificateException e) {

@@ -106,6 +106,21 @@ public final class CertsCommand extends ParentCommand {
   }
 
   @Command(
+      name = "monitor",
+      description = "Issue a certificate that opens only metrics and health checks.")
+  void monitor(
+      @Parameters(
+              paramLabel = "NAME",
+              description = "Name of the monitor, for example 'prometheus'.")
+          String name)
+      throws IOException {
+    Path folder = certificates().issueMonitor(name);
+    options.show(
+        () -> Json.object().put("folder", folder.toString()),
+        () -> "certificate of monitor " + name + " in " + folder + "\n");
+  }
+
+  @Command(
       name = "rotate",
       description = {
         "Replace all certificates and their keys.",
@@ -137,7 +152,7 @@ public final class CertsCommand extends ParentCommand {
   @Command(
       name = "revoke",
       description = {
-        "Revoke all certificates of a node or a client, and delete its folder.",
+        "Revoke all certificates of a node, a client or a monitor, and delete its folder.",
         "",
         "Copy the changed folders to the nodes: they then refuse new connections with them."
       })

@@ -7,32 +7,37 @@ import dev.palisade.kv.http.Request;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.kv.server.port.SubjectSpellings;
+import dev.palisade.tls.Tls;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
- * With TLS, a visitor of the admin port must show a certificate of this cluster, and belong to a
- * principal while roles are enforced. Without TLS, or if it only encrypts, there is nothing to
- * check. Thread-safe.
+ * With TLS, a visitor of the admin port must show a certificate of this cluster. While roles are
+ * enforced, it must be a monitor's or belong to a principal. Without TLS, or if it only encrypts,
+ * there is nothing to check. Thread-safe.
  */
 record CertifiedVisitors(
-    Supplier<Policy> policy, SecurityConfig security, SubjectSpellings spellings)
+    @Nullable Tls tls, Supplier<Policy> policy, SecurityConfig security, SubjectSpellings spellings)
     implements Visitors {
-  CertifiedVisitors(Supplier<Policy> policy, SecurityConfig security) {
-    this(policy, security, new SubjectSpellings());
+  CertifiedVisitors(@Nullable Tls tls, Supplier<Policy> policy, SecurityConfig security) {
+    this(tls, policy, security, new SubjectSpellings());
   }
 
   @Override
   public Optional<String> refusal(Request request) {
     SSLSession session = request.session();
-    if (session == null || security.clients() == SecurityConfig.Clients.NOTHING) {
+    if (tls == null
+        || session == null
+        || security.clients() == SecurityConfig.Clients.NOTHING
+        || tls.isMonitor(session)) {
       return Optional.empty();
     }
     Proof shown = ShownCertificate.of(session, security.isCommonNameUser());
     if (shown.equals(Proof.NOTHING)) {
       return Optional.of(
-          "this page needs a client's certificate, for example: curl --cert tls.crt --key tls.key"
+          "this page needs the certificate of a monitor or a client, for example: curl --cert tls.crt --key tls.key"
               + " --cacert ca.crt");
     }
     Policy now = policy.get();

@@ -81,7 +81,7 @@ public final class MetricsPort implements AutoCloseable {
     Routes routes = new Routes(_ -> Page.text(404, NOT_FOUND));
     routes.when(
         request -> request.path().equals("/metrics") && lacksCertificate(request),
-        _ -> Page.text(403, "this page needs a client's certificate\n"));
+        _ -> Page.text(403, "this page needs the certificate of a monitor or a client\n"));
     routes.later("/metrics", request -> EtcdProbes.metrics(scrapes, request));
     probes.addTo(routes);
     listeners.forEach(listener -> listener.serve(routes));

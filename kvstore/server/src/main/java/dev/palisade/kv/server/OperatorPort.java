@@ -79,7 +79,7 @@ final class OperatorPort implements AutoCloseable {
         listener == null
             ? null
             : new AdminPort(
-                listener, scrapes, new CertifiedVisitors(this::policy, config.security()));
+                listener, scrapes, new CertifiedVisitors(tls, this::policy, config.security()));
     try {
       metrics = new MetricsPort(config, scrapes, jobs);
     } catch (IOException e) {

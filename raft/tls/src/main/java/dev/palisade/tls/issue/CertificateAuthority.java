@@ -110,7 +110,9 @@ public final class CertificateAuthority {
         new X500Principal(
             "CN=%s %s of Palisade cluster %d"
                 .formatted(
-                    isNode ? "node" : "client", subject.name().name(), subject.name().clusterId()));
+                    subject.name().kind().word(),
+                    subject.name().name(),
+                    subject.name().clusterId()));
     return certify(named, names, isNode, validity, leastSerial);
   }
 

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * ca/issued        the serial numbers that each holder got
  * node-1/          tls.crt, tls.key, ca.crt of node 1
  * client-admin/    the same for the client "admin"
+ * monitor-grafana/ the same for the monitor "grafana"
  * </pre>
  *
  * <p>Changes take turns, also between processes.
@@ -107,6 +108,12 @@ public final class CertificateFolder {
     Path holder = clientFolder(name);
     return alone(
         () -> issue(holder, new Subject(CertificateName.ofClient(clusterId(), name), List.of())));
+  }
+
+  /** The same for a monitor, which may read only metrics and health checks. */
+  public Path issueMonitor(String name) throws IOException {
+    Subject subject = new Subject(CertificateName.ofMonitor(clusterId(), name), List.of());
+    return alone(() -> issue(folder.resolve("monitor-" + name), subject));
   }
 
   /** Where the identity of a node is, or would be. */
@@ -223,7 +230,7 @@ public final class CertificateFolder {
       return recordCertificateIn(holder);
     }
     for (CertificateName.Kind kind : CertificateName.Kind.values()) {
-      String prefix = kind == CertificateName.Kind.NODE ? "node-" : "client-";
+      String prefix = kind.word() + "-";
       String given = String.valueOf(holder.getFileName());
       if (given.startsWith(prefix) && holder.equals(folder.resolve(given))) {
         CertificateName name =

@@ -31,7 +31,9 @@ public final class ShownCertificate {
     try {
       Certificate[] chain = session.getPeerCertificates();
       if (chain.length > 0 && chain[0] instanceof X509Certificate own) {
-        Optional<CertificateName> name = CertificateName.ifClaimed(own);
+        Optional<CertificateName> name = // A monitor is not the client with its name.
+            CertificateName.ifClaimed(own)
+                .filter(each -> each.kind() != CertificateName.Kind.MONITOR);
         if (name.isPresent() && (!name.get().isOfMember() || isAtNamedNode(session))) {
           boolean isNode = name.get().kind() == CertificateName.Kind.NODE;
           return new Proof.Certificate((isNode ? Policy.NODES : "") + name.get().name());
