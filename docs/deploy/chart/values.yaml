@@ -59,13 +59,15 @@ checkUpgrades: true
 # A deleted pod serves on while the majority needs it, until a minute before this time ends.
 terminationGracePeriodSeconds: 86400
 
-# Further settings of the nodes, such as keep-seconds: 3600.
+# Further settings of the nodes, such as keep-seconds: 3600. Those that can hold a password go
+# into the secret NAME-settings.
 settings: {}
 
 tls:
   # chart, existing, cert-manager or secrets.
   source: chart
-  # Each gets a certificate with its common name, in the secret NAME-client-CLIENT.
+  # Each gets a certificate with its common name, in the secret NAME-client-CLIENT. It opens all
+  # keys until roles are enforced, so give monitoring the secret NAME-monitor-prometheus instead.
   clients: [app]
   # Further names or addresses at which clients call the nodes.
   extraHosts: []
@@ -91,7 +93,7 @@ monitoring:
   serviceMonitor: false
   alerts: false
   labels: {}
-  # With the source 'secrets': the certificate that Prometheus shows.
+  # With the source 'secrets': a secret like those of the nodes, of a third CA, for Prometheus.
   clientSecret: ""
   # A config map for the sidecar of Grafana.
   dashboard: false

@@ -49,7 +49,7 @@ metadata:
 {{- end }}
 {{- end }}
 
-{{/* The certificates of each CA. Peers have their own, so no client passes as a peer. */}}
+{{/* The certificates of each CA. No client passes as a peer, and no monitor as a client. */}}
 {{- define "palisade.certificates" -}}
 {{- $name := include "palisade.name" . -}}
 {{- $domain := include "palisade.domain" . -}}
@@ -67,7 +67,32 @@ peers-ca:
   peers: {name: palisade peer, hosts: ["*.{{ $domain }}"]}
 ca:
   server: {name: palisade node, hosts: {{ uniq $hosts | toJson }}, addresses: {{ toJson $addresses }}}
-  {{- range concat (default list .Values.tls.clients) (ternary (list "prometheus") list .Values.monitoring.serviceMonitor) | uniq }}
+  {{- range default list .Values.tls.clients | uniq }}
   client-{{ . }}: {name: {{ quote . }}, hosts: []}
   {{- end }}
+monitoring-ca:
+  monitor-prometheus: {name: palisade monitor, hosts: []}
+{{- end }}
+
+{{/*
+The settings as text, by who may read them: "open" ones are flags, and "secret" ones are variables.
+The secret ones are those that a node leaves out of a debug bundle.
+*/}}
+{{- define "palisade.settings" -}}
+{{- $open := dict }}
+{{- $secret := dict }}
+{{- range $setting, $value := .Values.settings }}
+{{- if not (kindIs "invalid" $value) }}{{/* Helm can keep a removed setting as null. */}}
+{{- $text := ternary $value (toJson $value) (kindIs "string" $value) }}
+{{- if or (regexMatch "password|secret|token|credential|header|^fence-command$" $setting) (regexMatch "://[^/\\s]*@" $text) }}
+{{- if not (has $setting (list "fence-command" "trace-headers" "trace-to")) }}{{/* A node ignores an unknown variable. */}}
+{{- fail (printf "settings.%s seems to hold a secret, but only fence-command, trace-headers and trace-to take one; check its name" $setting) }}
+{{- end }}
+{{- $_ := set $secret (print "PALISADE_" $setting | upper | replace "-" "_") $text }}
+{{- else }}
+{{- $_ := set $open $setting $text }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson (dict "open" $open "secret" $secret) }}
 {{- end }}

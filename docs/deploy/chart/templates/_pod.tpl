@@ -5,6 +5,9 @@
 {{- $ids := ternary .Values.podSecurityContext (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) (hasKey .Values "podSecurityContext") }}
 {{- range $key, $value := $ids }}{{ if eq (toString $value) "" }}{{ $ids = omit $ids $key }}{{ end }}{{ end }}
 {{- $setsPeers := regexMatch "(^| )peer-" (keys (default dict .Values.settings) | join " ") }}
+{{- $settings := include "palisade.settings" . | fromJson }}
+{{- $monitor := printf "%s-monitoring-ca" $name }}
+{{- $monitorKey := "tls.crt" }}
 {{- $peers := printf "%s-peers" $name }}
 {{- $server := printf "%s-server" $name }}
 {{- if eq .Values.tls.source "secrets" }}
@@ -21,14 +24,26 @@
 {{- if eq $peersCa (dig "data" "ca.crt" $server (lookup "v1" "Secret" .Release.Namespace $server)) }}
 {{- fail "tls.peerSecret and tls.serverSecret have the same CA, so a client could pass as a peer; give the peers their own" }}
 {{- end }}
+{{- $monitor = .Values.monitoring.clientSecret }}
+{{- $monitorKey = "ca.crt" }}
+{{- if $monitor }}
+{{- $monitorCa := dig "data" "ca.crt" $monitor (lookup "v1" "Secret" .Release.Namespace $monitor) }}
+{{- range list $peers $server }}
+{{- if eq $monitorCa (dig "data" "ca.crt" . (lookup "v1" "Secret" $.Release.Namespace .)) }}
+{{- fail (printf "monitoring.clientSecret has the CA of the secret %s, so monitoring could read and change keys; give it a CA of its own" .) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if and .Values.backup.bucket .Values.backup.claim }}
 {{- fail "backup.bucket and backup.claim are both set; give one" }}
 {{- end -}}
 metadata:
   labels: {{- include "palisade.merged" (list .Values.commonLabels .Values.podLabels (include "palisade.labels" . | fromYaml)) | nindent 4 }}
-  {{- with .Values.podAnnotations }}
-  annotations: {{- include "palisade.merged" (list .) | nindent 4 }}
+  {{- /* A changed secret restarts no pod by itself. */}}
+  {{- $restarts := ternary dict (dict "checksum/settings" (toJson $settings.secret | sha256sum)) (empty $settings.secret) }}
+  {{- if or .Values.podAnnotations $restarts }}
+  annotations: {{- include "palisade.merged" (list .Values.podAnnotations $restarts) | nindent 4 }}
   {{- end }}
 spec:
   terminationGracePeriodSeconds: {{ $grace }}
@@ -69,15 +84,17 @@ spec:
       command:
         - /opt/palisade/bin/palisade
         - server
-        {{- range $setting, $value := .Values.settings }}
-        {{- if not (kindIs "invalid" $value) }}{{/* Helm can keep a removed setting as null. */}}
-        - {{ printf "--%s=%s" $setting (ternary $value (toJson $value) (kindIs "string" $value)) | replace "$" "$$" | quote }}
-        {{- end }}
+        {{- range $setting, $value := $settings.open }}
+        - {{ printf "--%s=%s" $setting $value | replace "$" "$$" | quote }}
         {{- end }}
       envFrom:
         - configMapRef: {name: {{ quote $name }}}
         {{- with .Values.backup.credentialsSecret }}
         - secretRef: {name: {{ quote . }}}
+        {{- end }}
+        {{- if $settings.secret }}
+        # An upgrade may delete it while pods that it has not replaced yet must still restart.
+        - secretRef: {name: {{ $name }}-settings, optional: true}
         {{- end }}
       env:
         - name: PALISADE_NAME
@@ -143,7 +160,15 @@ spec:
         {{- end }}
   volumes:
     - {name: tmp, emptyDir: {}}
-    - {name: tls, secret: {secretName: {{ quote $server }}, defaultMode: 0440}}
+    - name: tls
+      projected:
+        defaultMode: 0440
+        sources:
+          - secret: {name: {{ quote $server }}}
+          {{- with $monitor }}
+          # A node serves without it, and reads it when it appears.
+          - secret: {name: {{ quote . }}, optional: true, items: [{key: {{ $monitorKey }}, path: monitoring-ca.crt}]}
+          {{- end }}
     - {name: peers, secret: {secretName: {{ quote $peers }}, defaultMode: 0440}}
     {{- with .Values.backup.claim }}
     - {name: backup, persistentVolumeClaim: {claimName: {{ quote . }}}}

@@ -4,11 +4,15 @@
 {{- $seesCluster := lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}
 {{- $standardHosts := "cluster.local" }}
 {{- $chosenHosts := prepend (default list .Values.tls.extraHosts) (.Values.clusterDomain | default $standardHosts) | join "," }}
+{{- /* The CAs come in the order of their names, so this is known before monitoring needs it. */}}
+{{- $trustedByClients := "" }}
 {{- range $authority, $holders := include "palisade.certificates" . | fromYaml }}
 {{- $caName := printf "%s-%s" $base $authority }}
 {{- $kept := lookup "v1" "Secret" $.Release.Namespace $caName }}
+{{- $isMonitoring := eq $authority "monitoring-ca" }}
 
-{{- if and (eq $.Values.tls.source "existing") (not $kept) }}
+{{- /* A store of 0.5.0 has no CA for monitoring, and a new one shuts no client out. */}}
+{{- if and (eq $.Values.tls.source "existing") (not $kept) (not (and $isMonitoring $seesCluster)) }}
 {{- if $seesCluster }}
 {{- fail (printf "tls.source is existing, but the secret %s is missing; put it back, or set tls.source=chart for a new store" $caName) }}
 {{- end }}
@@ -58,8 +62,12 @@ data:
 {{- $issued := genSignedCert $holder.name (default list $holder.addresses) $holder.hosts (int $.Values.tls.days) $ca }}
 {{- $data = merge (dict "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key)) $data (dict "ca.crt" (b64enc $ca.Cert)) }}
 {{- end }}
+{{- if $isMonitoring }}
+{{- $data = merge (dict "ca.crt" $trustedByClients) $data }}
+{{- end }}
 {{- $own := deepCopy $annotations }}
 {{- if $isServer }}
+{{- $trustedByClients = get $data "ca.crt" }}
 {{- $_ := set $own "palisade-hosts" $chosenHosts }}
 {{- end }}
 {{- if and $isServer (hasKey $data "ca.crl") }}

@@ -32,6 +32,16 @@ data:
     {{- $host := printf "%s-%d.%s" $name $i (include "palisade.domain" $) }}
     {{ $name }}-{{ $i }}={{ $host }}:7001,{{ $host }}:7002;
     {{- end }}
+{{- with (include "palisade.settings" . | fromJson).secret }}
+---
+apiVersion: v1
+kind: Secret
+{{ include "palisade.metadata" (dict "of" $ "name" (print $name "-settings")) }}
+data:
+  {{- range $variable, $value := . }}
+  {{ $variable }}: {{ b64enc $value | quote }}
+  {{- end }}
+{{- end }}
 {{- with .Values.serviceAccount }}
 {{- if .create }}
 ---

@@ -2,9 +2,12 @@
 {{- $job := printf "palisade-%s-%s" .Release.Namespace $name }}
 {{- $labels := default dict .Values.monitoring.labels }}
 {{- if .Values.monitoring.serviceMonitor }}
-{{- $secret := printf "%s-client-prometheus" $name }}
+{{- $secret := printf "%s-monitor-prometheus" $name }}
+{{- /* The secret whose ca.crt has the nodes' CA. The operator passes on only the keys that are named. */}}
+{{- $trusted := ternary (print $name "-server") $secret (eq .Values.tls.source "cert-manager") }}
 {{- if eq .Values.tls.source "secrets" }}
 {{- $secret = required "tls.source=secrets needs monitoring.clientSecret" .Values.monitoring.clientSecret }}
+{{- $trusted = .Values.tls.serverSecret }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -17,7 +20,7 @@ spec:
       scheme: https
       tlsConfig:
         serverName: {{ $name }}-0.{{ include "palisade.domain" . }}
-        ca: {secret: {name: {{ quote $secret }}, key: ca.crt}}
+        ca: {secret: {name: {{ quote $trusted }}, key: ca.crt}}
         cert: {secret: {name: {{ quote $secret }}, key: tls.crt}}
         keySecret: {name: {{ quote $secret }}, key: tls.key}
       # The alerts need a job that begins with 'palisade'.

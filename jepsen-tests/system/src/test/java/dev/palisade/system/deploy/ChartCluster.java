@@ -44,7 +44,7 @@ final class ChartCluster {
       """
       mkdir %1$s
       for file in ca.crt tls.crt tls.key; do
-        kubectl get secret palisade-client-%1$s -o "go-template={{index .data \\"$file\\" | base64decode}}" >%1$s/$file
+        kubectl get secret %2$s -o "go-template={{index .data \\"$file\\" | base64decode}}" >%1$s/$file
       done
       """;
 
@@ -88,7 +88,12 @@ final class ChartCluster {
 
   /** Saves the files of this client in a folder with its name. */
   void fetchClient(String name) throws Exception {
-    shell(CLIENT.formatted(name)).ok();
+    fetch(name, "palisade-client-" + name);
+  }
+
+  /** Saves the files of this secret in that folder. */
+  void fetch(String into, String secret) throws Exception {
+    shell(CLIENT.formatted(into, secret)).ok();
   }
 
   /** The writer keeps the files that it has now. */
@@ -112,10 +117,10 @@ final class ChartCluster {
     assertThat(kubelet().failures()).isEmpty();
   }
 
-  /** A checksum of all keys and certificates. */
+  /** A checksum of the keys and certificates of nodes and clients. */
   String secrets() throws Exception {
     return shell(
-            "kubectl get secrets -l app.kubernetes.io/name=palisade -o jsonpath='{..data}' | cksum")
+            "kubectl get secrets -l app.kubernetes.io/name=palisade --field-selector metadata.name!=palisade-monitoring-ca,metadata.name!=palisade-monitor-prometheus -o jsonpath='{..data}' | cksum")
         .ok();
   }
 

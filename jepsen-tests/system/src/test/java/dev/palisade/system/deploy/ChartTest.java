@@ -3,6 +3,7 @@ package dev.palisade.system.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateFactory;
@@ -44,6 +45,8 @@ class ChartTest {
           """
           replica=5 | replica
           tls.source=secrets,tls.peerSecret=a,tls.serverSecret=a | a client could pass as a peer
+          tls.source=secrets,tls.peerSecret=a,tls.serverSecret=b,monitoring.clientSecret=b | monitoring could read and change keys
+          settings.trace-header=a | settings.trace-header seems to hold a secret
           fullnameOverride=a2345678901234567890123456789012345678901234567890123 | at most 52; set a shorter fullnameOverride
           podSecurityContext.runAsUser=abc | runAsUser
           tls.extraHosts={a:7002} | extraHosts
@@ -63,7 +66,7 @@ class ChartTest {
         .contains(
             "secretName: store-peers-ca",
             "kind: ServiceMonitor",
-            "secretName: store-client-prometheus",
+            "secretName: store-monitor-prometheus",
             "alert: PalisadeNoLeader",
             "panels")
         .doesNotContain("kind: Secret");
@@ -72,6 +75,55 @@ class ChartTest {
     assertThat(shell(QUICK + "--set settings.keep-secnds=null,settings.keep-seconds=0").ok())
         .contains("--keep-seconds=0")
         .doesNotContain("keep-secnds");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          chart | store-monitoring-ca | tls.crt | store-monitor-prometheus | store-monitor-prometheus
+          existing | store-monitoring-ca | tls.crt | store-monitor-prometheus | store-monitor-prometheus
+          cert-manager | store-monitoring-ca | tls.crt | store-monitor-prometheus | store-server
+          secrets,tls.peerSecret=a,tls.serverSecret=b,monitoring.clientSecret=c | c | ca.crt | c | b
+          """)
+  void monitoringHasACaOfItsOwn(String source, String ca, String key, String shown, String trusted)
+      throws Exception {
+    List<JsonNode> objects = objects(RENDER + MONITORING + "--set tls.source=" + source);
+
+    JsonNode mounted = only("StatefulSet", objects).findPath("projected").at("/sources/1/secret");
+    assertThat(mounted.path("name").asString()).isEqualTo(ca);
+    assertThat(mounted.path("items"))
+        .hasToString("[{\"key\":\"" + key + "\",\"path\":\"monitoring-ca.crt\"}]");
+    assertThat(only("ServiceMonitor", objects).findPath("tlsConfig").findValuesAsString("name"))
+        .containsExactly(trusted, shown, shown);
+    assertThat(ofKind("Certificate", objects))
+        .filteredOn(each -> each.at("/spec/secretName").asString().equals(shown))
+        .map(each -> each.at("/spec/issuerRef/name").asString())
+        .isEqualTo(source.equals("cert-manager") ? List.of(ca) : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "trace-headers, PALISADE_TRACE_HEADERS, key=hunter2",
+    "trace-to, PALISADE_TRACE_TO, https://me:hunter2@localhost/otlp",
+    "fence-command, PALISADE_FENCE_COMMAND, /bin/off -P hunter2$(x)"
+  })
+  void aSecretSettingIsOnlyInASecretAndItsChangeRestartsThePods(
+      String setting, String variable, String value) throws Exception {
+    String render = QUICK + "--set-literal 'settings." + setting + "=" + value;
+    List<JsonNode> objects = objects(render + "'");
+
+    JsonNode pod = only("StatefulSet", objects).at("/spec/template");
+    assertThat(objects.toString()).doesNotContain("hunter2");
+    assertThat(pod.findPath("secretRef").path("name"))
+        .isEqualTo(only("Secret", objects).at("/metadata/name"));
+    assertThat(
+            Base64.getDecoder()
+                .decode(only("Secret", objects).path("data").path(variable).asString()))
+        .asString(StandardCharsets.UTF_8)
+        .isEqualTo(value);
+    assertThat(only("StatefulSet", objects(render + "3'")).at("/spec/template")).isNotEqualTo(pod);
   }
 
   @Test

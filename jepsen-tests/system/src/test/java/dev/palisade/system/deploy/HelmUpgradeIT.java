@@ -221,6 +221,43 @@ class HelmUpgradeIT {
     assertThat(cluster.shell(list).ok()).isEqualTo("bGlzdA==");
   }
 
+  @Test
+  void anUpgradeGivesMonitoringACertificateThatReadsNoKey() throws Exception {
+    fetchTheOldChart();
+    cluster.run("helm install palisade old --set replicas=1 --wait --timeout 5m");
+    cluster.fetchClient("app");
+
+    cluster.run(UPGRADE + "--set tls.source=existing,settings.trace-headers=key=hunter2");
+    awaitRollout();
+
+    cluster.fetch("monitor", "palisade-monitor-prometheus");
+    String node = "https://palisade-0.palisade.default.svc";
+    patiently().until(() -> curl("monitor", node + ":7003/metrics") == 0);
+    assertThat(call("app", node)).isZero();
+    assertThat(call("monitor", node)).isNotZero();
+    assertThat(cluster.shell("kubectl get pods,statefulsets -o yaml").ok())
+        .doesNotContain("hunter2");
+    assertThat(cluster.shell("kubectl exec palisade-0 -- printenv PALISADE_TRACE_HEADERS").ok())
+        .contains("key=hunter2");
+
+    cluster.follow("### Replace the certificate of monitoring");
+    cluster.fetch("next", "palisade-monitor-prometheus");
+    patiently().until(() -> curl("next", node + ":7003/metrics") == 0);
+    assertThat(curl("monitor", node + ":7003/metrics")).isNotZero();
+
+    assertThat(
+            cluster
+                .shell(
+                    """
+                    kubectl create secret generic nodes --from-file=app
+                    kubectl create secret generic peers --from-literal=ca.crt=other
+                    %s --set tls.source=secrets,tls.peerSecret=peers,tls.serverSecret=nodes,monitoring.clientSecret=palisade-client-app
+                    """
+                        .formatted(UPGRADE))
+                .text())
+        .contains("has the CA of the secret nodes");
+  }
+
   private void runNoPod() {
     cluster.kubelet().withoutMachine().addAll(List.of("palisade-0", "palisade-1", "palisade-2"));
   }
@@ -277,11 +314,15 @@ class HelmUpgradeIT {
 
   /** The exit code of a read as this client; the text ends with the node's URL, without a port. */
   private int call(String client, String node) throws Exception {
+    return curl(client, "-d '{\"key\":\"dw==\"}' " + node + ":7002/v3/kv/range");
+  }
+
+  private int curl(String client, String request) throws Exception {
     return Outcome.of(
             cluster.asClient(
                 client,
-                "curl -qsf -m 20 --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key -d '{\"key\":\"dw==\"}' %s:7002/v3/kv/range"
-                    .formatted(node)))
+                "curl -qsf -m 20 --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key "
+                    + request))
         .exitCode();
   }
 

@@ -3,6 +3,7 @@ package dev.palisade.system.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -26,7 +27,7 @@ final class Pod {
   private final JsonNode container;
   private final Path folder;
   private final Map<String, Path> mounts = new TreeMap<>();
-  private final Map<String, JsonNode> mountedSecrets = new TreeMap<>();
+  private final Map<String, Map<String, String>> mountedSecrets = new TreeMap<>();
   private List<String> enter = List.of();
   private @Nullable Process process;
   private @Nullable Instant graceEnds;
@@ -71,13 +72,23 @@ final class Pod {
     return process != null && process.isAlive();
   }
 
-  /** Reads the config maps anew, as each start of a container does. */
+  /** Reads the config maps and secrets anew, as each start of a container does. */
   void start() throws IOException, InterruptedException {
     Map<String, String> env = new TreeMap<>();
     for (JsonNode source : container.path("envFrom")) {
-      JsonNode map = object("configmaps", source.at("/configMapRef/name").asString());
-      assertThat(map.has("data") || source.at("/configMapRef/optional").asBoolean(false)).isTrue();
-      map.path("data").forEachEntry((name, value) -> env.put(name, value.asString()));
+      boolean isSecret = source.has("secretRef");
+      JsonNode reference = source.path(isSecret ? "secretRef" : "configMapRef");
+      JsonNode map = object(isSecret ? "secrets" : "configmaps", reference.path("name").asString());
+      assertThat(map.has("data") || reference.path("optional").asBoolean(false)).isTrue();
+      map.path("data")
+          .forEachEntry(
+              (name, value) ->
+                  env.put(
+                      name,
+                      isSecret
+                          ? new String(
+                              Base64.getDecoder().decode(value.asString()), StandardCharsets.UTF_8)
+                          : value.asString()));
     }
     for (JsonNode variable : container.path("env")) {
       String value =
@@ -115,40 +126,51 @@ final class Pod {
 
   /** Writes a changed secret as the kubelet does: to a new folder, to which one link then leads. */
   void mountSecret() throws IOException, InterruptedException {
-    for (JsonNode volume : pod.at("/spec/volumes").findParents("secret")) {
-      mountSecret(volume);
+    for (JsonNode volume : pod.at("/spec/volumes")) {
+      Map<String, String> files = new TreeMap<>();
+      for (JsonNode source : volume.findValues("secret")) {
+        files.putAll(filesOf(source));
+      }
+      if (!files.isEmpty()
+          && !files.equals(mountedSecrets.put(volume.path("name").asString(), files))) {
+        mount(volume, files);
+      }
     }
   }
 
-  private void mountSecret(JsonNode volume) throws IOException, InterruptedException {
-    JsonNode source = volume.path("secret");
-    JsonNode data = object("secrets", source.path("secretName").asString()).path("data");
-    if (data.equals(mountedSecrets.put(volume.path("name").asString(), data))) {
-      return;
+  /** By their paths, in Base64. A projected volume names its secrets in another field. */
+  private Map<String, String> filesOf(JsonNode source) throws IOException, InterruptedException {
+    String name = source.path(source.has("name") ? "name" : "secretName").asString();
+    JsonNode data = object("secrets", name).path("data");
+    Map<String, String> files = new TreeMap<>();
+    if (!source.has("items")) {
+      data.forEachEntry((key, value) -> files.put(key, value.asString()));
     }
-
-    Map<String, String> keysByPath = new TreeMap<>();
-    if (source.has("items")) {
-      for (JsonNode item : source.path("items")) {
-        keysByPath.put(item.path("path").asString(), item.path("key").asString());
+    for (JsonNode item : source.path("items")) {
+      JsonNode value = data.path(item.path("key").asString());
+      if (!value.isMissingNode()) {
+        files.put(item.path("path").asString(), value.asString());
       }
-    } else {
-      data.propertyNames().forEach(key -> keysByPath.put(key, key));
     }
+    return files;
+  }
+
+  private void mount(JsonNode volume, Map<String, String> files)
+      throws IOException, InterruptedException {
     Path top = folder.resolve(volume.path("name").asString());
     Path version = Files.createTempDirectory(top, "..");
-    for (Map.Entry<String, String> each : keysByPath.entrySet()) {
+    for (Map.Entry<String, String> each : files.entrySet()) {
       Path file = version.resolve(each.getKey());
       Files.createDirectories(file.getParent());
-      Files.write(file, Base64.getDecoder().decode(data.path(each.getValue()).asString()));
+      Files.write(file, Base64.getDecoder().decode(each.getValue()));
     }
     Outcome.ofScript(
             "cd '%s'; chgrp -R %s .; chmod -R 755 .; find . -type f -exec chmod %o {} +"
-                .formatted(version, group(), source.path("defaultMode").asInt()))
+                .formatted(version, group(), volume.findPath("defaultMode").asInt()))
         .ok();
     Path next = Files.createSymbolicLink(top.resolve("..data_tmp"), version.getFileName());
     Files.move(next, top.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
-    for (String path : keysByPath.keySet()) {
+    for (String path : files.keySet()) {
       Path name = Path.of(path).getName(0);
       if (!Files.isSymbolicLink(top.resolve(name))) {
         Files.createSymbolicLink(top.resolve(name), Path.of("..data").resolve(name));
