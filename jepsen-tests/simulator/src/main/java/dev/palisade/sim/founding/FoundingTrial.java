@@ -59,7 +59,7 @@ public final class FoundingTrial {
     lastId = rng.pick(List.of(1, 2, 3, 3, 3, 4, 5));
     charter = new Charter(votersUpTo(lastId), "", rng.pick(List.of("", "data")));
     oracle = new FoundingOracle(charter);
-    needsAll = charter.hasData() && rng.chance(0.3);
+    needsAll = !charter.hasData() || rng.chance(0.3);
     meanDelay = rng.pick(List.of(SECOND / 50, SECOND / 5, SECOND));
   }
 

@@ -38,6 +38,7 @@ final class ProcessRoster {
     RosterKeeper.Ports ports =
         new RosterKeeper.Ports(
             process.replica()::membership,
+            process.replica()::foundersSupport,
             this::send,
             node.hardware().clock(),
             this::wake,
@@ -47,6 +48,7 @@ final class ProcessRoster {
             ? null
             : new RosterKeeper(
                 node.id(),
+                node.featureLevel(),
                 wal.hardState(),
                 RosterFile.open(node.hardware().disk()),
                 rng.next(),

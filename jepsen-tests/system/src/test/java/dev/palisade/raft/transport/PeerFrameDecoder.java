@@ -76,7 +76,8 @@ public final class PeerFrameDecoder implements Decoder {
     Roster roster = Roster.EMPTY.with(new NodeId(2), -5, membership);
     return Stream.of(
             RosterCodec.encode(new RosterMessage.Question()),
-            RosterCodec.encode(new RosterMessage.Known(9, membership.voters(), roster)),
+            RosterCodec.encode(
+                new RosterMessage.Known(9, membership.voters(), roster, 16, 16, true)),
             MessageCodec.encode(new Message.PreVote(4, last), none),
             MessageCodec.encode(new Message.Vote(4, last, true), none),
             MessageCodec.encode(new Message.Append(4, last, entries.ids(), 6), entries),

@@ -96,6 +96,8 @@ public final class Edge {
     limits = settings.limits();
     connections = ports.connections();
     ClientTurns turns = ports.turns();
+    leadership.foundingWhile(
+        () -> state.get().featureLevel() < replica.servingLevel() && !replica.isRepairing());
     space = new Space(time);
     peerSpace = new PeerSpace(replica, space, ports.peers());
 
@@ -252,6 +254,11 @@ public final class Edge {
     calls.stop();
 
     watches.stop();
+  }
+
+  /** See {@link Leadership#isFounding}. */
+  public boolean isFounding() {
+    return answering.leadership().isFounding();
   }
 
   /** How many operations are in flight. */

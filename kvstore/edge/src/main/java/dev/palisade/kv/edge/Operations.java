@@ -114,6 +114,10 @@ record Operations(
       calls.refuse(operation, WireErrors.answersWait(), reply);
       return;
     }
+    if (calls.routing().leadership().isFounding()) {
+      calls.awaitLeader(operation, arrival);
+      return;
+    }
     if (isRefusedToStay(operation, reply) || isOfOtherCluster(operation, arrival)) {
       return;
     }

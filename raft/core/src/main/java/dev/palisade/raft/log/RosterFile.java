@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * 16  4  the node that said that this node's id has run on another folder; 0 if none did
  * 20  4  number of records
  * 24     the records: 4 bytes node, 8 bytes folder; then zeros
+ * 4095 1 the feature level that all founders support; 0 if unknown
  * </pre>
  *
  * <p>Not thread-safe.
@@ -32,14 +33,17 @@ public final class RosterFile {
   private static final int CRC_AT = 12;
   private static final int CONTENT_AT = 16;
   private static final int COPY_BYTES = 4096;
+  private static final int LEVEL_AT = COPY_BYTES - 1;
 
   /**
    * What the file says.
    *
    * @param refusedBy the node that knows another folder of this node; null if none does
+   * @param foundingLevel the feature level that all founders have said they support; 0 if this node
+   *     has not heard of it
    */
-  public record Content(Roster roster, @Nullable NodeId refusedBy) {
-    static final Content NOTHING = new Content(Roster.EMPTY, null);
+  public record Content(Roster roster, @Nullable NodeId refusedBy, int foundingLevel) {
+    static final Content NOTHING = new Content(Roster.EMPTY, null, 0);
   }
 
   private final Disk disk;
@@ -77,8 +81,8 @@ public final class RosterFile {
    * Marks a folder as that of a log that is yet to begin, so that {@link #isLogLost} can tell it
    * from an emptied one.
    */
-  public static void prepare(Disk disk) throws IOException {
-    open(disk);
+  public static void prepare(Disk disk, int foundingLevel) throws IOException {
+    open(disk).write(new Content(Roster.EMPTY, null, foundingLevel));
   }
 
   /** Whether a node has opened this folder, or a bootstrap has made it. A restore makes none. */
@@ -89,7 +93,9 @@ public final class RosterFile {
   /** Whether a folder has no segment, and is not as {@link #prepare} left it. Writes nothing. */
   public static boolean isLogLost(Disk disk) throws IOException {
     return disk.list().stream().noneMatch(name -> Segment.numberOf(name) > 0)
-        && !Content.NOTHING.equals(read(disk, 0));
+        && !(read(disk, 0) instanceof Content(var roster, var refusedBy, _)
+            && roster.equals(Roster.EMPTY)
+            && refusedBy == null);
   }
 
   /** What is durable. */
@@ -141,6 +147,7 @@ public final class RosterFile {
         .roster()
         .folders()
         .forEach((node, folder) -> bytes.putInt(node.value()).putLong(folder));
+    bytes.put(LEVEL_AT, (byte) content.foundingLevel());
     try (DiskFile file = disk.open(NAME)) {
       file.write(bytes.putInt(CRC_AT, RecordFormat.crc(bytes, CONTENT_AT, COPY_BYTES)).clear(), at);
       file.sync();
@@ -167,7 +174,8 @@ public final class RosterFile {
   private static @Nullable Content decode(ByteBuffer bytes) {
     int refusedBy = bytes.getInt();
     int count = bytes.getInt();
-    if (refusedBy < 0 || count < 0 || count > Roster.MOST_NODES) {
+    int level = bytes.get(LEVEL_AT);
+    if (level < 0 || refusedBy < 0 || count < 0 || count > Roster.MOST_NODES) {
       return null;
     }
     TreeMap<NodeId, Long> folders = new TreeMap<>();
@@ -178,6 +186,6 @@ public final class RosterFile {
       }
       folders.put(new NodeId(node), bytes.getLong());
     }
-    return new Content(new Roster(folders), refusedBy == 0 ? null : new NodeId(refusedBy));
+    return new Content(new Roster(folders), refusedBy == 0 ? null : new NodeId(refusedBy), level);
   }
 }

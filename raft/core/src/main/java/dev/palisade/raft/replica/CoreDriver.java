@@ -169,6 +169,11 @@ final class CoreDriver<R> {
     restraint = now;
   }
 
+  /** Any thread may call {@code foundersSupport} and {@code servingLevel}. */
+  FeatureLevels levels() {
+    return levels;
+  }
+
   private void tellRestraint() {
     Event.Restrained now = restraint;
     if (!now.equals(restraintTold)) {
@@ -261,6 +266,8 @@ final class CoreDriver<R> {
           step(new Event.TransferRequested(to));
         }
       }
+      case Inbox.Input.Change(_, var ended) when holdsEntries() ->
+          ended.accept(Outcome.REFUSED, "this cluster has only just been founded: try again soon");
       case Inbox.Input.Change(var request, var ended) -> {
         if (requests.beginChange(ended)) {
           step(request);
@@ -331,6 +338,10 @@ final class CoreDriver<R> {
     return true;
   }
 
+  private boolean holdsEntries() {
+    return status.role() == RoleName.LEADER && levels.awaitsFirstRaise(membership);
+  }
+
   private boolean isAwaited() {
     return !isPatient || applier.isAwaited();
   }
@@ -355,6 +366,7 @@ final class CoreDriver<R> {
 
   private boolean proposeWaiting() {
     if (!inbox.hasCalls()
+        || holdsEntries()
         || !proposing.allows(inbox.fillsProposal(), core.commitIndex(), time.monotonicNanos())) {
       return false;
     }
@@ -495,6 +507,7 @@ final class CoreDriver<R> {
       case Effect.FlagsChanged(var flags) -> flagsChanged(flags);
       case Effect.Apply(var toIndex) -> {
         logWriter.committed(toIndex);
+        levels.committed(membership);
         applying.committed(toIndex, isAwaited(), time.monotonicNanos());
       }
       case Effect.AcceptProposal(var firstIndex, var count, var term) -> {

@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the feature levels that the members report, and decides when to raise the cluster's level.
+ *
+ * <p>Every cluster's first configuration has the oldest level. Its founders have told each other
+ * what they support before they began, so the first raise waits for none of them, and nothing is
+ * served until then.
  */
 final class FeatureLevels {
   /** If the leader cannot change the membership now, it tries again after this time. */
@@ -20,6 +24,12 @@ final class FeatureLevels {
   private final int own;
   private final TreeMap<NodeId, Integer> supported = new TreeMap<>();
   private long notBeforeNanos = Long.MIN_VALUE;
+
+  /** What all founders support; 0 if this node does not know. Any thread sets it. */
+  private volatile int founding;
+
+  /** The lowest level that a member has reported. */
+  private volatile int reachable = Integer.MAX_VALUE;
 
   FeatureLevels(NodeId self, int own) {
     this.self = self;
@@ -37,6 +47,34 @@ final class FeatureLevels {
     supported.put(node, level);
     if (supported.size() > MOST_REMEMBERED) {
       supported.keySet().removeIf(each -> !each.equals(self) && !membership.isMember(each));
+    }
+    // A founder may have got an older program since it answered.
+    reachable =
+        membership.members().stream()
+            .mapToInt(each -> supported.getOrDefault(each, own))
+            .min()
+            .orElse(own);
+  }
+
+  void foundersSupport(int level) {
+    founding = level;
+  }
+
+  /** The level that the state must have before this node serves; 0 for any. Any thread. */
+  int servingLevel(Membership membership) {
+    int level = membership.featureLevel();
+    return Math.min(founding, level == FeatureLevel.OLDEST ? reachable : level);
+  }
+
+  /** Whether a leader must append no command and no other change until it has raised the level. */
+  boolean awaitsFirstRaise(Membership membership) {
+    return membership.featureLevel() < servingLevel(membership);
+  }
+
+  /** The leader has committed an entry, so a raise that it had to refuse may succeed now. */
+  void committed(Membership membership) {
+    if (awaitsFirstRaise(membership)) {
+      notBeforeNanos = Long.MIN_VALUE;
     }
   }
 
@@ -60,9 +98,10 @@ final class FeatureLevels {
       return 0;
     }
     int all = own;
+    int unheard = membership.featureLevel() == FeatureLevel.OLDEST ? founding : 0;
     for (NodeId member : membership.members()) {
       int least = membership.profileOf(member) == null ? 0 : FeatureLevel.IN_PLACE;
-      all = Math.min(all, supported.getOrDefault(member, least));
+      all = Math.min(all, supported.getOrDefault(member, Math.max(least, unheard)));
     }
     if (all <= membership.featureLevel()) {
       return 0;

@@ -300,6 +300,16 @@ public final class Replica<R> {
     inbox.supports(node, level);
   }
 
+  /** All founders support this feature level, so the cluster serves at no lower one. */
+  public void foundersSupport(int level) {
+    driver.levels().foundersSupport(level);
+  }
+
+  /** The feature level that the state must have before this node serves a call; 0 for any. */
+  public int servingLevel() {
+    return driver.levels().servingLevel(membership());
+  }
+
   /** A peer reports the hash of its state. */
   public void receive(NodeId from, StateReport report) {
     inbox.reported(from, report);

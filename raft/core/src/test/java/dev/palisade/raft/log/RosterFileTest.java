@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** The roster survives crashes, damage and a full disk. */
 class RosterFileTest {
-  private static final Content BEFORE = new Content(ofFirst(2), null);
-  private static final Content AFTER = new Content(ofFirst(Roster.MOST_NODES), new NodeId(3));
+  private static final Content BEFORE = new Content(ofFirst(2), null, 0);
+  private static final Content AFTER = new Content(ofFirst(Roster.MOST_NODES), new NodeId(3), 16);
 
   private final FaultDisk disk = new FaultDisk();
 

@@ -88,6 +88,9 @@ public final class RaftNode<R> implements AutoCloseable {
   /** As large as gRPC would let it grow. To size it, gRPC would ping after every tenth message. */
   private static final int WINDOW_BYTES = 8 << 20;
 
+  private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long NEXT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private static final Job REPLICA = Job.network("replica", HALT).on("peers-0");
@@ -160,6 +163,9 @@ public final class RaftNode<R> implements AutoCloseable {
   private volatile BiConsumer<String, Boolean> otherClusters = (_, _) -> {};
   private boolean closed;
 
+  /** Only the thread of the log uses it. */
+  private long nextWarningNanos = System.nanoTime() + FIRST_WARNING_NANOS;
+
   private RaftNode(NodeConfig config, Storage storage, Parts<R> parts) throws IOException {
     this.config = config;
     newcomers =
@@ -228,14 +234,29 @@ public final class RaftNode<R> implements AutoCloseable {
   private RosterKeeper openRoster(ReplicaListener listener) throws IOException {
     RosterKeeper.Ports ports =
         new RosterKeeper.Ports(
-            replica::membership, transport::send, new SystemTime(), logThread::signal, listener);
+            replica::membership,
+            replica::foundersSupport,
+            transport::send,
+            new SystemTime(),
+            logThread::signal,
+            listener);
     return new RosterKeeper(
-        config.self(), wal.hardState(), RosterFile.open(disk), RANDOM.nextLong(), ports);
+        config.self(),
+        FeatureLevel.newest(),
+        wal.hardState(),
+        RosterFile.open(disk),
+        RANDOM.nextLong(),
+        ports);
   }
 
   /** Whether this node votes and acknowledges; one with an empty folder asks its peers first. */
   public boolean takesPart() {
     return roster.takesPart();
+  }
+
+  /** Why this node does not take part yet, and what to do; null if nothing needs doing. */
+  public @Nullable String obstacle() {
+    return roster.obstacle();
   }
 
   private void reach(Membership membership) {
@@ -443,7 +464,12 @@ public final class RaftNode<R> implements AutoCloseable {
   private boolean writeToDisk() {
     boolean wroteLog = replica.logWriter().runOnce();
     replica.logWriter().noteCommitted();
-    return roster.runOnce() || wroteLog;
+    boolean worked = roster.runOnce();
+    if (roster.obstacle() instanceof String why && System.nanoTime() - nextWarningNanos >= 0) {
+      nextWarningNanos = System.nanoTime() + NEXT_WARNING_NANOS;
+      LOG.warn("cannot form a cluster with a peer yet: {}", why);
+    }
+    return worked || wroteLog;
   }
 
   private Server buildServer(NettyServerBuilder port) {

@@ -59,7 +59,8 @@ public final class BootstrapCodec {
   }
 
   static NodeDescription encode(Answer answer) {
-    NodeDescription.Builder description = NodeDescription.newBuilder();
+    NodeDescription.Builder description =
+        NodeDescription.newBuilder().setSupportedLevel(answer.supportedLevel());
     if (answer.sender() instanceof Sender.Named(var addresses, var id)) {
       description.addAllSenderAddresses(addresses).setSenderId(id == null ? 0 : id.value());
     }
@@ -97,7 +98,8 @@ public final class BootstrapCodec {
     int id = description.getSenderId();
     return new Answer(
         state,
-        new Sender.Named(description.getSenderAddressesList(), id == 0 ? null : new NodeId(id)));
+        new Sender.Named(description.getSenderAddressesList(), id == 0 ? null : new NodeId(id)),
+        RosterCodec.supportedLevel(description.getSupportedLevel()));
   }
 
   private static PeerState state(NodeDescription description) {

@@ -4,6 +4,7 @@ import dev.palisade.proto.raft.KnownNodes;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.RosterQuestion;
 import dev.palisade.proto.raft.RosterRecord;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
@@ -24,8 +25,15 @@ final class RosterCodec {
     PeerFrame.Builder frame = PeerFrame.newBuilder();
     switch (message) {
       case RosterMessage.Question() -> frame.setRosterQuestion(RosterQuestion.getDefaultInstance());
-      case RosterMessage.Known(var askedBy, var voters, var roster) -> {
+      case RosterMessage.Known(
+              var askedBy,
+              var voters,
+              var roster,
+              var supported,
+              var founding,
+              var isCofounder) -> {
         KnownNodes.Builder known = frame.getKnownNodesBuilder().setAskedBy(askedBy);
+        known.setSupportedLevel(supported).setFoundingLevel(founding).setCofounder(isCofounder);
         voters.forEach(voter -> known.addVoters(voter.value()));
         roster
             .folders()
@@ -56,6 +64,25 @@ final class RosterCodec {
     for (RosterRecord each : known.getRecordsList()) {
       folders.put(new NodeId(each.getNode()), each.getFolder());
     }
-    return new RosterMessage.Known(known.getAskedBy(), voters, new Roster(folders));
+    return new RosterMessage.Known(
+        known.getAskedBy(),
+        voters,
+        new Roster(folders),
+        supportedLevel(known.getSupportedLevel()),
+        level(known.getFoundingLevel()),
+        known.getCofounder());
+  }
+
+  /** The level of a founder's program, from the field of its answer. 0.5.0 has no such field. */
+  static int supportedLevel(int field) {
+    return field == 0 ? FeatureLevel.SPARE_LEASES : level(field);
+  }
+
+  private static int level(int field) {
+    if (field < 0 || field > Byte.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "invalid feature level " + Integer.toUnsignedString(field));
+    }
+    return field;
   }
 }

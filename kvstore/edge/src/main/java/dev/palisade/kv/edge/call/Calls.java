@@ -117,6 +117,20 @@ public final class Calls {
     }
   }
 
+  /** Lets an operation wait until a leader is known, or refuses it if its caller does not wait. */
+  public void awaitLeader(Operation operation, Arrival arrival) {
+    Reply reply = arrival.reply();
+    Error noLeader = routing.leadership().refusal(arrival.nowNanos());
+    if (!reply.patience().waits()
+        && routing.servesAnywhere(reply)
+        && deferred(operation, noLeader, reply, arrival.firstNanos())
+            instanceof DeferredOperation held) {
+      held.end(noLeader); // It postpones itself.
+    } else {
+      refuse(operation, noLeader, reply);
+    }
+  }
+
   /**
    * Defers a new operation that would overtake deferred ones; returns false if it may be admitted.
    * Without a leader those may not move, and a stale read must not wait for them. Only in a turn

@@ -11,11 +11,13 @@ import java.util.List;
  * until it begins again, and holds nothing but its request. If the wait ends first, its caller gets
  * the refusal after all.
  *
- * <p>A mutation waits in the same way for its turn in a {@link BatchOrder}.
+ * <p>A mutation waits in the same way for its turn in a {@link BatchOrder}, and any operation for
+ * the first leader of a new cluster.
  */
 final class DeferredOperation extends InFlight {
   private final Error refusal;
   private final Runnable release;
+  private final boolean waitsForRoom;
 
   /**
    * @param release gives back the room for its request
@@ -25,6 +27,7 @@ final class DeferredOperation extends InFlight {
     super(operation, 0, arrival, calls);
     this.refusal = refusal;
     this.release = release;
+    waitsForRoom = arrival.reply().patience().waits();
   }
 
   @Override
@@ -34,7 +37,9 @@ final class DeferredOperation extends InFlight {
 
   @Override
   boolean isLate(long nowNanos) {
-    return isInBatch() ? super.isLate(nowNanos) || isAbandoned() : !waitsForRoom(nowNanos);
+    return isInBatch() || !waitsForRoom
+        ? super.isLate(nowNanos) || isAbandoned()
+        : !waitsForRoom(nowNanos);
   }
 
   @Override

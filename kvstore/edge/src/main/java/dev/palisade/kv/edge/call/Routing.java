@@ -36,6 +36,7 @@ public record Routing(Replica<?> replica, Leadership leadership) {
 
   /** The level in the log counts: after a restart, the state lags until there is a leader. */
   private boolean isAtLevel() {
-    return replica.membership().featureLevel() >= FeatureLevel.ANY_NODE;
+    return replica.membership().featureLevel() >= FeatureLevel.ANY_NODE
+        || replica.servingLevel() >= FeatureLevel.ANY_NODE;
   }
 }

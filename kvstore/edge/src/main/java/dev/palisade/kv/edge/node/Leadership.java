@@ -9,6 +9,7 @@ import dev.palisade.raft.core.Effect.RoleChanged;
 import dev.palisade.raft.core.Effect.RoleName;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader as this node knows it, and the error for clients that asked the wrong node. */
@@ -22,6 +23,7 @@ public final class Leadership {
 
   private volatile View view;
   private volatile boolean isSuspected;
+  private volatile BooleanSupplier isFounding = () -> false;
 
   /**
    * Begins without a leader.
@@ -45,6 +47,16 @@ public final class Leadership {
             change.term(),
             change.leader(),
             stillNone ? before.sinceNanos() : nowNanos);
+  }
+
+  /** While this holds, callers see no leader, and wait as during an election. */
+  public void foundingWhile(BooleanSupplier condition) {
+    isFounding = condition;
+  }
+
+  /** Whether the cluster is so new that this node's state still has older rules than it will. */
+  public boolean isFounding() {
+    return isFounding.getAsBoolean();
   }
 
   /** The members have these addresses from now on. */
@@ -77,7 +89,7 @@ public final class Leadership {
 
   /** Whether this node leads. */
   public boolean isHere() {
-    return view.role() == RoleName.LEADER;
+    return view.role() == RoleName.LEADER && !isFounding();
   }
 
   /** When this node began to lead its term, in monotonic nanoseconds; empty if it does not lead. */
@@ -94,7 +106,7 @@ public final class Leadership {
 
   /** Whether this node knows who leads. */
   public boolean isKnown() {
-    return view.leader() != null;
+    return view.leader() != null && !isFounding();
   }
 
   /** The newest term that this node knows. */
@@ -121,7 +133,7 @@ public final class Leadership {
           Error.Outcome.REFUSED);
     }
     NotLeaderDetail.Builder detail = NotLeaderDetail.newBuilder().setTerm(now.term());
-    if (leader != null) {
+    if (leader != null && !isFounding()) {
       MemberAddress address = addresses.get(leader);
       detail.setLeader(leader.value()).setLeaderEndpoint(address == null ? "" : address.client());
     }

@@ -148,7 +148,8 @@ public final class Founder implements AutoCloseable {
         "the data folder is empty; {} the cluster {}",
         initial.isExisting() ? "joining" : "founding",
         initial.initialCluster());
-    folder.install(identityOf(await(empty())));
+    Newcomer newcomer = empty();
+    folder.install(identityOf(await(newcomer)), newcomer.foundingLevel());
   }
 
   /**
@@ -164,9 +165,10 @@ public final class Founder implements AutoCloseable {
             : new ArchiveCheck(
                 new FormerArchives(backup).seenBy(initial.members()), backup.restoreFrom());
     patienceNanos = SUCCESSION_NANOS;
-    Decision decision = await(empty().replacesLostMembers(self, check));
+    Newcomer empty = empty().replacesLostMembers(self, check);
+    Decision decision = await(empty);
     if (backup == null || !(decision instanceof Decision.Restore(var archive))) {
-      folder.install(identityOf(decision));
+      folder.install(identityOf(decision), empty.foundingLevel());
       return;
     }
     LOG.info("all founders are empty; restoring {}", archive);
@@ -178,10 +180,11 @@ public final class Founder implements AutoCloseable {
             .formatted(archive, applied.index(), found.revision(), found.contentHash());
     LOG.info("founding a cluster with the data '{}'", fingerprint);
     Newcomer restored =
-        founder(new Charter(initial.members(), "", fingerprint), initial.self(), true, () -> {});
-    Identity identity = identityOf(await(restored.replacesLostMembers(self, ArchiveCheck.none())));
+        founder(new Charter(initial.members(), "", fingerprint), initial.self(), true, () -> {})
+            .replacesLostMembers(self, ArchiveCheck.none());
+    Identity identity = identityOf(await(restored));
     folder.draftState(folder.scratch());
-    folder.install(identity, applied, RANDOM.nextLong());
+    folder.install(identity, restored.foundingLevel(), applied, RANDOM.nextLong());
   }
 
   private Newcomer empty() throws IOException {
@@ -216,10 +219,11 @@ public final class Founder implements AutoCloseable {
     Charter charter = new Charter(members, "", state.fingerprint());
     Invariant.check(charter.hasData(), "a state has a fingerprint");
     LOG.info("founding a cluster with the data '{}'", state.fingerprint());
-    Identity identity = identityOf(await(founder(charter, self, needsAll, commitment)));
+    Newcomer newcomer = founder(charter, self, needsAll, commitment);
+    Identity identity = identityOf(await(newcomer));
     commitment.make();
     folder.draftState(state.folder());
-    folder.install(identity, state.applied(), RANDOM.nextLong());
+    folder.install(identity, newcomer.foundingLevel(), state.applied(), RANDOM.nextLong());
   }
 
   /** Afterwards the port is free. */

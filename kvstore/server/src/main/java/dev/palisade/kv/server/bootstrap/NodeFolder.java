@@ -156,10 +156,10 @@ public final class NodeFolder implements AutoCloseable {
   }
 
   /** Makes this the folder of an empty node. */
-  void install(Identity found) throws IOException {
+  void install(Identity found, int foundingLevel) throws IOException {
     Path newLog = draft.log();
     try (FileDisk disk = FileDisk.open(newLog)) {
-      RosterFile.prepare(disk);
+      RosterFile.prepare(disk, foundingLevel);
     }
     write(identity, BootstrapCodec.bytesOf(found));
     Files.move(newLog, node.log(), StandardCopyOption.ATOMIC_MOVE);
@@ -167,14 +167,14 @@ public final class NodeFolder implements AutoCloseable {
   }
 
   /** Makes this the folder of a node with the {@link #draftState}, which ends at this entry. */
-  void install(Identity found, EntryId applied, long random) throws IOException {
+  void install(Identity found, int foundingLevel, EntryId applied, long random) throws IOException {
     Path newLog = draft.log();
     NewNode.beginLog(
         newLog, new LogIdentity(found.clusterId(), found.self()), applied.term(), applied);
     try (FileDisk disk = FileDisk.open(newLog)) {
       // With an id for the folder, the peers can tell it from a second conversion of the same data.
       Roster own = Roster.EMPTY.with(found.self(), Roster.folderId(random), found.initial());
-      RosterFile.open(disk).write(new RosterFile.Content(own, null));
+      RosterFile.open(disk).write(new RosterFile.Content(own, null, foundingLevel));
     }
     write(identity, BootstrapCodec.bytesOf(found));
     Files.move(draft.state(), node.state(), StandardCopyOption.ATOMIC_MOVE);

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the figures of all parts of a server, for observers. Thread-safe. */
@@ -140,7 +141,16 @@ public final class ServerFigures {
         jobs.figures(),
         traffic.get(),
         certificate,
-        members);
+        Stream.concat(founding().stream(), members.stream()).toList());
+  }
+
+  /** Empty once this node takes part, and its state has the rules of its founders. */
+  private Optional<HealthCheck> founding() {
+    String obstacle = node.obstacle();
+    if (obstacle == null && edge.isFounding()) {
+      obstacle = "this node has not applied the first entries of its cluster yet";
+    }
+    return Optional.ofNullable(obstacle).map(why -> new HealthCheck("founding", false, why));
   }
 
   /** What the state contains; null if it was busy for too long. */

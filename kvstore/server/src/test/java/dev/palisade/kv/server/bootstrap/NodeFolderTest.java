@@ -39,7 +39,7 @@ class NodeFolderTest {
       assertThat(folder.vote(new Charter(ALONE, "", "other"), SELF).promised()).isZero();
 
       folder.draftState(Files.createDirectory(data.resolve("built")));
-      folder.install(IDENTITY, new EntryId(1, 1), 5);
+      folder.install(IDENTITY, 16, new EntryId(1, 1), 5);
       assertThat(folder.hasNode()).isTrue();
       assertThat(folder.identity()).isEqualTo(IDENTITY);
       assertThat(folder.vote(CHARTER, SELF).promised()).isZero();
@@ -58,7 +58,7 @@ class NodeFolderTest {
   @Test
   void anEmptiedLogIsRefusedButOneThatNeverBeganIsNot(@TempDir Path data) throws IOException {
     try (NodeFolder folder = new NodeFolder(data)) {
-      folder.install(IDENTITY);
+      folder.install(IDENTITY, 16);
       Files.createDirectory(data.resolve("state"));
       folder.tidy();
 
@@ -73,7 +73,7 @@ class NodeFolderTest {
   @Test
   void aKillBeforeTheLogIsInPlaceLeavesNoTraceOfANode(@TempDir Path data) throws IOException {
     try (NodeFolder folder = new NodeFolder(data)) {
-      folder.install(IDENTITY);
+      folder.install(IDENTITY, 16);
       Files.move(
           data.resolve("log"),
           Files.createDirectory(data.resolve("bootstrap/draft")).resolve("log"));
@@ -96,7 +96,7 @@ class NodeFolderTest {
   @Test
   void noDamagedIdentityIsBelieved(@TempDir Path data) throws IOException {
     try (NodeFolder folder = new NodeFolder(data)) {
-      folder.install(IDENTITY);
+      folder.install(IDENTITY, 16);
       Path file = data.resolve("bootstrap/identity");
       byte[] intact = Files.readAllBytes(file);
       for (int at = 0; at < intact.length; at++) {

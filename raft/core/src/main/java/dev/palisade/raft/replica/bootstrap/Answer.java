@@ -1,6 +1,7 @@
 package dev.palisade.raft.replica.bootstrap;
 
 import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
 import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
@@ -8,8 +9,15 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
 /**
  * How a question to a peer has ended. An address proves no identity: a name may still lead to the
  * old address of a pod, and a certificate may fit all nodes. So each answer says who gives it.
+ *
+ * @param supportedLevel the highest feature level that the sender's program is known to support
  */
-public record Answer(PeerState state, Sender sender) {
+public record Answer(PeerState state, Sender sender, int supportedLevel) {
+  /** An answer of this program. */
+  public Answer(PeerState state, Sender sender) {
+    this(state, sender, FeatureLevel.newest());
+  }
+
   /** No node has answered. */
   public static Answer failure(PeerState state) {
     return new Answer(state, new Sender.Unnamed(""));
@@ -18,8 +26,8 @@ public record Answer(PeerState state, Sender sender) {
   /** The answer of a release that names no sender. A vote still says whose it is. */
   public static Answer ofOlderRelease(PeerState state, String socket) {
     return state instanceof Founding vote && vote.address() instanceof MemberAddress founder
-        ? new Answer(state, Sender.of(founder.peer(), founder, null))
-        : new Answer(state, new Sender.Unnamed(socket));
+        ? new Answer(state, Sender.of(founder.peer(), founder, null), FeatureLevel.IN_PLACE)
+        : new Answer(state, new Sender.Unnamed(socket), FeatureLevel.IN_PLACE);
   }
 
   /** What this answer says of the peer with this address. */

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>C1: it takes an id that exists only if all members answer and none knows that it has run,
- *       and only as a founder whose vote is in its folder, or as a member that has no name yet.
+ *       and only as a founder whose vote is in its folder, or as a member that has no name yet. A
+ *       founder whose process has seen all founders before they began needs no further answer.
  *   <li>C2: otherwise it applies, and takes only the id that a leader gives to its nonce.
  * </ul>
  */
@@ -73,14 +74,16 @@ final class Claim {
   /**
    * @param running not empty
    * @param state what this node answers to its peers
+   * @param hasHeardAll see {@link Founders#hasHeardAll}
    */
-  Decision decide(List<Running> running, PeerState state, long nowNanos) {
-    last = choose(last.next(), running, state, nowNanos);
+  Decision decide(List<Running> running, PeerState state, boolean hasHeardAll, long nowNanos) {
+    last = choose(last.next(), running, state, hasHeardAll, nowNanos);
     return last.decision();
   }
 
   /** Changes nothing. */
-  private Step choose(Phase phase, List<Running> running, PeerState state, long nowNanos) {
+  private Step choose(
+      Phase phase, List<Running> running, PeerState state, boolean hasHeardAll, long nowNanos) {
     Running newest =
         Collections.max(
             running,
@@ -107,7 +110,7 @@ final class Claim {
       Identity founder =
           new Identity(newest.clusterId(), self, vote.charter().members(), vote.charter());
       return new Step(
-          haveAllAnswered ? new Decision.Start(founder) : wait,
+          haveAllAnswered || hasHeardAll ? new Decision.Start(founder) : wait,
           phase,
           "this founder enters its cluster when all members answer");
     }

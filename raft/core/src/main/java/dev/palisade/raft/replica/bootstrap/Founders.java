@@ -8,6 +8,7 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
 import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
 import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
+import dev.palisade.raft.replica.roster.MissingFounders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Founders {
   private final PeerAnswers answers;
   private final IdAgreement agreement;
+  private int foundingLevel;
 
   Founders(PeerAnswers answers, IdAgreement agreement) {
     this.answers = answers;
@@ -47,6 +49,22 @@ final class Founders {
 
   boolean haveAllCome() {
     return votes().size() >= answers.listed().size();
+  }
+
+  /** Call it in each turn. What it finds stays true if a founder stops answering. */
+  void noteWhetherAllHaveCome() {
+    if (haveAllCome()) {
+      foundingLevel = answers.commonLevel();
+    }
+  }
+
+  /** Whether all founders have answered this process at once, each with this node's charter. */
+  boolean hasHeardAll() {
+    return foundingLevel > 0;
+  }
+
+  int foundingLevel() {
+    return foundingLevel;
   }
 
   /** A new token for the same members asks for a new cluster, once that peer's has stopped. */
@@ -95,6 +113,14 @@ final class Founders {
                             state instanceof Running running
                                 ? running.charter()
                                 : ((Founding) state).charter())));
+    List<String> missing =
+        answers.listed().stream().filter(peer -> answers.of(peer) instanceof Silent).toList();
+    boolean mayGoOn =
+        answers.all(Running.class).findAny().isPresent()
+            || (hasHeardAll() && agreement.vote().accepted() > 0);
+    if (!charter().hasData() && !missing.isEmpty() && !mayGoOn) {
+      all.add(MissingFounders.describe(missing));
+    }
     if (isDialledAlone() && answers.peers().isEmpty()) {
       all.add(
           "an unknown program connects to the port for peers; if this node was a member of its cluster, stop the node before it founds an empty one");

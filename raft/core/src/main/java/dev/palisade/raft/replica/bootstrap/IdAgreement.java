@@ -56,7 +56,10 @@ final class IdAgreement {
     ownId = ClusterIds.of(random);
   }
 
-  /** From now on, an id is chosen only when every founder has a vote on its disk. */
+  /**
+   * From now on, the first id is proposed only when every founder has a vote on its disk. A
+   * majority can then finish the agreement.
+   */
   void needAllPromises() {
     needsAllPromises = true;
   }
@@ -88,7 +91,8 @@ final class IdAgreement {
       }
     }
     List<Founding> promises = votes(peers, each -> each.promised() == ballot);
-    if (needsAllPromises && promises.size() < voters.size()) {
+    boolean isFirstId = promises.stream().allMatch(each -> each.accepted() == 0);
+    if (needsAllPromises && isFirstId && promises.size() < voters.size()) {
       promises = List.of();
     }
     if (ballot % RANKS == rank && vote.accepted() < ballot && isMajority(promises)) {

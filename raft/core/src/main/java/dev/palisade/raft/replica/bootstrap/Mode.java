@@ -23,6 +23,11 @@ sealed interface Mode permits PlainJoiner, PlainFounder, ReplacingJoiner, Replac
     return null;
   }
 
+  /** See {@link Newcomer#foundingLevel}. */
+  default int foundingLevel() {
+    return 0;
+  }
+
   /** Whether this node must enter that peer's cluster or stop. */
   boolean concerns(Running peer);
 

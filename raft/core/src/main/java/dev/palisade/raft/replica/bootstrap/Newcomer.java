@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>N5: if its cluster {@link #replacesLostMembers}, it founds it only while all founders
  *       answer, and an {@link ArchiveCheck} allows it.
  *   <li>N6: an {@link Answer} counts once, and only for the peer that gives it.
+ *   <li>N7: it votes for an empty cluster only after this process has heard every founder say that
+ *       it is empty.
  * </ul>
  */
 public final class Newcomer {
@@ -52,7 +54,7 @@ public final class Newcomer {
    * A founder.
    *
    * @param vote as it was last saved
-   * @param needsAll whether voting begins only when all members have come with the same charter
+   * @param needsAll whether founders with data also wait for all members; empty ones always do
    * @param random another number at each start
    * @param save makes a vote durable before it returns
    */
@@ -92,6 +94,11 @@ public final class Newcomer {
     return mode.state();
   }
 
+  /** The feature level that all founders support; 0 unless this process has heard them all. */
+  public int foundingLevel() {
+    return mode.foundingLevel();
+  }
+
   /** The addresses to ask; their number only grows. */
   public List<String> peers() {
     return answers.peers();
@@ -112,6 +119,7 @@ public final class Newcomer {
       answers.noteFailure(peer, state); // Keeps N2: what it said stays true.
     } else {
       answers.put(peer, state, answer.sender());
+      answers.supports(peer, answer.supportedLevel());
     }
     // Settings may have another name for a member, but a stale name may lead to another cluster.
     if (answer.state() instanceof Running running

@@ -1,6 +1,7 @@
 package dev.palisade.raft.replica.bootstrap;
 
 import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -43,6 +44,7 @@ final class PeerAnswers {
 
   private final TreeMap<String, Long> calledAtNanos = new TreeMap<>();
   private final TreeMap<String, Long> unnamedAnswers = new TreeMap<>();
+  private final TreeMap<String, Integer> levels = new TreeMap<>();
   private boolean wasDialled;
 
   PeerAnswers(MemberAddress own, Collection<MemberAddress> members) {
@@ -78,6 +80,17 @@ final class PeerAnswers {
     } else {
       senders.remove(peer);
     }
+  }
+
+  void supports(String peer, int level) {
+    levels.put(peer, level);
+  }
+
+  /** The highest feature level that this node and the listed peers support. */
+  int commonLevel() {
+    return listed.stream()
+        .mapToInt(peer -> levels.getOrDefault(peer, FeatureLevel.OLDEST))
+        .reduce(FeatureLevel.newest(), Math::min);
   }
 
   /** The peer's earlier answer stays, and only the log learns of the failure. */

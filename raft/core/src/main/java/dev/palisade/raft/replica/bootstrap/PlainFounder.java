@@ -5,7 +5,10 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A founder that needs only a majority, and enters the cluster that others have begun. */
+/**
+ * A founder that enters the cluster that others have begun. An empty one founds it only with all
+ * founders; for one with data, a majority with the same data is enough.
+ */
 final class PlainFounder implements Mode {
   /** A member that was added later is in no list of founders, but it calls once a second. */
   private static final long LISTEN_NANOS = 1_500_000_000L;
@@ -26,6 +29,9 @@ final class PlainFounder implements Mode {
     this.founders = founders;
     this.needsAll = needsAll;
     admission = new Admission(answers);
+    if (!founders.charter().hasData()) {
+      founders.agreement().needAllPromises();
+    }
   }
 
   Founders founders() {
@@ -35,6 +41,11 @@ final class PlainFounder implements Mode {
   @Override
   public Founding state() {
     return founders.agreement().vote();
+  }
+
+  @Override
+  public int foundingLevel() {
+    return founders.foundingLevel();
   }
 
   /** Other data makes another cluster. */
@@ -55,6 +66,7 @@ final class PlainFounder implements Mode {
       return admission.decide(running, founders.charter(), nowNanos);
     }
     admission.noPeerRuns(nowNanos);
+    founders.noteWhetherAllHaveCome();
     listening.observe(true, nowNanos);
     boolean hidesData = founders.wouldHideData(List.of(), nowNanos);
     boolean mayVote = hasQuorum() && !hidesData;
@@ -76,6 +88,7 @@ final class PlainFounder implements Mode {
     boolean hasVotingBegun =
         state().promised() > 0 || votes.stream().anyMatch(each -> each.promised() > 0);
     return founders.agreement().hasMajorityWith(votes)
+        && (hasData() || founders.hasHeardAll()) // Keeps N7.
         && (!needsAll || hasVotingBegun || founders.haveAllCome());
   }
 }

@@ -36,6 +36,11 @@ final class ReplacingFounder implements Mode {
     return hasData() ? null : claim.applicant();
   }
 
+  @Override
+  public int foundingLevel() {
+    return founders.foundingLevel();
+  }
+
   /** Other data makes another cluster. */
   @Override
   public boolean concerns(Running peer) {
@@ -49,9 +54,10 @@ final class ReplacingFounder implements Mode {
 
   @Override
   public Decision decide(List<Running> running, long nowNanos) {
+    founders.noteWhetherAllHaveCome();
     allFounding.observe(running.isEmpty() && mayFound(nowNanos), nowNanos);
     if (!running.isEmpty()) {
-      return claim.decide(running, state(), nowNanos);
+      return claim.decide(running, state(), founders.hasHeardAll(), nowNanos);
     }
     // Keeps N1. An empty founder always waits, because a member that was added later may call.
     boolean hasHeardAll = hasData() && answers.haveAllAnswered(true);

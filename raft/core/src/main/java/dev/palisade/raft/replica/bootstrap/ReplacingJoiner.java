@@ -35,7 +35,9 @@ final class ReplacingJoiner implements Mode {
 
   @Override
   public Decision decide(List<Running> running, long nowNanos) {
-    return running.isEmpty() ? new Decision.Wait() : claim.decide(running, state(), nowNanos);
+    return running.isEmpty()
+        ? new Decision.Wait()
+        : claim.decide(running, state(), false, nowNanos);
   }
 
   @Override

@@ -1,110 +1,226 @@
 package dev.palisade.raft.replica.roster;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a node with an empty folder has asked enough peers, none of which knows its id. It
- * may begin at once when all have answered. Otherwise it waits until it and those who answered are
- * a majority of the voters, and then a while longer for the rest. It cannot wait for all: two nodes
- * of three must be able to start a cluster. Not thread-safe.
+ * Decides when a node with an empty folder has asked enough peers, none of which knows its id. A
+ * founder begins in one of three ways:
+ *
+ * <ul>
+ *   <li>F1: every founder answers, and the empty ones cannot outvote a log that is older than its
+ *       roster, such as a restored one.
+ *   <li>F2: a peer has founded the cluster by F1, with an answer of this very folder. So the others
+ *       go on if a founder dies between two answers.
+ *   <li>F3: the peers that answer and have run are a majority without this node.
+ * </ul>
+ *
+ * <p>A node that joins founds nothing, and a bootstrap has heard all founders already. For these
+ * two, any majority is enough. While a known node is silent, the node waits a little longer for it.
+ * Not thread-safe.
  */
 final class FirstStart {
   /** Twice as long as a peer waits at most between two attempts to connect. */
-  static final long PATIENCE_NANOS = 2_000_000_000L;
+  private static final long PATIENCE_NANOS = 2_000_000_000L;
+
+  /** A peer that was empty earlier may have its volume again. */
+  private static final long MAX_ANSWER_AGE_NANOS = 5_000_000_000L;
 
   /** Limits what strangers can make this node remember. */
-  private static final int MOST_PEERS = 2 * Membership.MOST_MEMBERS;
+  private static final int MAX_PEERS = 2 * Membership.MOST_MEMBERS;
+
+  /**
+   * What a peer has last said.
+   *
+   * @param folder {@link Roster#UNKNOWN_FOLDER} if it keeps no roster
+   * @param voters according to that peer; the settings of this node may be outdated
+   * @param level the highest feature level that it supports
+   */
+  private record Answer(long folder, boolean hasRun, List<NodeId> voters, int level, long atNanos) {
+    /** Whether it may have data although its roster names no other member. */
+    boolean hasOlderLog() {
+      return hasRun && (folder == Roster.OLDER_FOLDER || folder == Roster.UNKNOWN_FOLDER);
+    }
+  }
 
   private final NodeId self;
-  private final List<NodeId> ownVoters;
+  private final Membership own;
+  private final int ownLevel;
+  private final boolean needsAllFounders;
+  private final TreeSet<NodeId> peers = new TreeSet<>();
+  private final TreeMap<NodeId, Answer> answers = new TreeMap<>();
+  private int foundingLevel;
+  private boolean isCofounder;
+  private @Nullable Long enoughSinceNanos;
 
-  /** The nodes that this one knows of, and that have not answered. */
-  private final TreeSet<NodeId> missing = new TreeSet<>();
-
-  /** The voters according to each peer that counts. The settings of this node may be outdated. */
-  private final TreeMap<NodeId, List<NodeId>> votersOf = new TreeMap<>();
-
-  private final TreeSet<NodeId> answered = new TreeSet<>();
-  private boolean hasMajority;
-  private long majoritySinceNanos;
-
-  FirstStart(NodeId self, Membership membership) {
+  /**
+   * @param ownLevel the highest feature level that this program supports
+   * @param foundingLevel as a bootstrap has recorded it; 0 if none has heard all founders
+   */
+  FirstStart(NodeId self, Membership own, int ownLevel, int foundingLevel) {
     this.self = self;
-    ownVoters = membership.voters();
-    membership.members().forEach(this::expect);
+    this.own = own;
+    this.ownLevel = ownLevel;
+    this.foundingLevel = foundingLevel;
+    needsAllFounders = isFounder() && foundingLevel == 0;
+    own.members().forEach(this::expect);
+  }
+
+  boolean isFounder() {
+    return own.isVoter(self);
   }
 
   /** The nodes to ask. */
-  SortedSet<NodeId> missing() {
-    return new TreeSet<>(missing);
+  SortedSet<NodeId> peers() {
+    return new TreeSet<>(peers);
   }
 
   /** There is such a node, so ask it too. */
   void expect(NodeId peer) {
-    if (!peer.equals(self) && !answered.contains(peer) && missing.size() < MOST_PEERS) {
-      missing.add(peer);
+    if (!peer.equals(self) && peers.size() < MAX_PEERS) {
+      peers.add(peer);
     }
   }
 
   /** A peer answered this folder's question, and does not know this node. */
-  void answered(NodeId peer, List<NodeId> voters) {
-    if (count(peer, voters)) {
-      answered.add(peer);
-      missing.remove(peer);
-      voters.forEach(this::expect);
+  void answered(NodeId peer, long folder, RosterMessage.Known known, long nowNanos) {
+    List<NodeId> voters = known.voters();
+    Roster roster = known.roster();
+    put(peer, new Answer(folder, roster.has(peer), voters, known.supportedLevel(), nowNanos));
+    foundingLevel = Math.max(foundingLevel, known.foundingLevel());
+    isCofounder |= known.isCofounder();
+    for (NodeId voter : voters) {
+      expect(voter);
+      // Such a voter cannot answer, and as a follower it sends this node nothing.
+      if (roster.lacksFolderOf(voter) && !answers.containsKey(voter)) {
+        putWithoutRoster(voter, true, voters, nowNanos);
+      }
     }
   }
 
   /**
-   * A peer that keeps no roster sent a message. It counts for the majority, but stays missing: what
-   * it knows shows in its heartbeats and beats during the wait.
+   * A peer that keeps no roster sent a message. What it knows of this node shows in its heartbeats
+   * and beats during the wait.
    */
-  void heardWithoutRoster(NodeId peer) {
-    knownWithoutRoster(peer, ownVoters);
-  }
-
-  /**
-   * An answer names such a peer among these voters. It counts too: it cannot answer, and as a
-   * follower it sends this node nothing.
-   */
-  void knownWithoutRoster(NodeId peer, List<NodeId> voters) {
-    expect(peer);
-    if (!votersOf.containsKey(peer)) {
-      count(peer, voters);
-    }
+  void heardWithoutRoster(NodeId peer, boolean isEmpty, long nowNanos) {
+    putWithoutRoster(peer, !isEmpty, own.voters(), nowNanos);
   }
 
   /** Such a peer leads. It names no voters, but a majority follows it. */
-  void ledWithoutRoster(NodeId leader) {
-    expect(leader);
-    count(leader, List.of(leader));
+  void ledWithoutRoster(NodeId leader, long nowNanos) {
+    putWithoutRoster(leader, true, List.of(leader), nowNanos);
   }
 
-  /** Whether this node may begin. Ask after each turn: the wait starts with the first majority. */
+  /** Whether this node may begin. Ask after each turn: the wait starts with enough answers. */
   boolean mayBegin(long nowNanos) {
-    if (!hasMajority && votersOf.values().stream().anyMatch(this::isMajorityOf)) {
-      hasMajority = true;
-      majoritySinceNanos = nowNanos;
+    answers.values().removeIf(answer -> nowNanos - answer.atNanos() > MAX_ANSWER_AGE_NANOS);
+    if (isCofounder) {
+      return true; // F2.
     }
-    return missing.isEmpty() || hasMajority && nowNanos - majoritySinceNanos >= PATIENCE_NANOS;
+    boolean isEnough =
+        (missingFounders().isEmpty() && outvotedPeer() == null) // F1.
+            || answers.values().stream().anyMatch(each -> isMajority(each.voters(), this::counts));
+    if (!isEnough) {
+      enoughSinceNanos = null;
+      return false;
+    }
+    if (enoughSinceNanos == null) {
+      enoughSinceNanos = nowNanos;
+    }
+    return peers.stream().allMatch(this::hasAnsweredItself)
+        || nowNanos - enoughSinceNanos >= PATIENCE_NANOS;
   }
 
-  private boolean count(NodeId peer, List<NodeId> voters) {
-    boolean hasRoom = votersOf.size() < MOST_PEERS || votersOf.containsKey(peer);
-    if (hasRoom) {
-      votersOf.put(peer, voters);
+  /** The level that all founders support; 0 if it is unknown, or this node joins. */
+  int foundingLevel() {
+    if (!foundsCluster()) {
+      return isFounder() ? Math.min(foundingLevel, ownLevel) : 0;
     }
-    return hasRoom;
+    return answers.values().stream().mapToInt(Answer::level).reduce(ownLevel, Math::min);
   }
 
-  private boolean isMajorityOf(List<NodeId> voters) {
-    long heard =
-        voters.stream().filter(each -> each.equals(self) || votersOf.containsKey(each)).count();
-    return 2 * heard > voters.size();
+  /** The folders with which this node founds its cluster; none if it enters one. */
+  Map<NodeId, Long> cofounders() {
+    TreeMap<NodeId, Long> folders = new TreeMap<>();
+    if (foundsCluster()) {
+      answers.forEach((peer, answer) -> folders.put(peer, answer.folder()));
+    }
+    return folders;
+  }
+
+  /** Why this node cannot begin, and what to do; null if it only needs a moment. */
+  @Nullable String obstacle() {
+    if (isCofounder || enoughSinceNanos != null) {
+      return null;
+    }
+    if (outvotedPeer() instanceof NodeId peer) {
+      return "%s has data, but a majority of the nodes is empty; restore the backup on them too, or mount their volumes, and start them again"
+          .formatted(peer);
+    }
+    return needsAllFounders
+        ? MissingFounders.describe(missingFounders())
+        : "no answer from %s, and this empty node needs a majority; start them, or correct members"
+            .formatted(missingFounders());
+  }
+
+  private boolean foundsCluster() {
+    return isFounder()
+        && missingFounders().isEmpty()
+        && answers.values().stream().noneMatch(Answer::hasRun);
+  }
+
+  private SortedSet<NodeId> missingFounders() {
+    TreeSet<NodeId> missing = new TreeSet<>(own.members());
+    answers.values().forEach(answer -> missing.addAll(answer.voters()));
+    missing.removeIf(node -> node.equals(self) || answers.containsKey(node));
+    return missing;
+  }
+
+  /** A peer whose data the empty nodes would hide; null if there is none. */
+  private @Nullable NodeId outvotedPeer() {
+    for (Map.Entry<NodeId, Answer> each : answers.entrySet()) {
+      if (each.getValue().hasOlderLog() && isMajority(each.getValue().voters(), this::isEmpty)) {
+        return each.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** Keeps F3. */
+  private boolean counts(NodeId node) {
+    boolean isHeard = node.equals(self) || answers.containsKey(node);
+    return isHeard && !(needsAllFounders && isEmpty(node));
+  }
+
+  private boolean isEmpty(NodeId node) {
+    return node.equals(self) || (answers.get(node) instanceof Answer answer && !answer.hasRun());
+  }
+
+  private boolean hasAnsweredItself(NodeId peer) {
+    return answers.get(peer) instanceof Answer answer && answer.folder() != Roster.UNKNOWN_FOLDER;
+  }
+
+  private void putWithoutRoster(NodeId peer, boolean hasRun, List<NodeId> voters, long nowNanos) {
+    put(peer, new Answer(Roster.UNKNOWN_FOLDER, hasRun, voters, FeatureLevel.OLDEST, nowNanos));
+  }
+
+  private void put(NodeId peer, Answer answer) {
+    expect(peer);
+    if (peers.contains(peer)) {
+      answers.put(peer, answer);
+    }
+  }
+
+  private static boolean isMajority(List<NodeId> voters, Predicate<NodeId> counts) {
+    return 2 * voters.stream().filter(counts).count() > voters.size();
   }
 }

@@ -12,9 +12,12 @@ import dev.palisade.raft.log.LogFailedException;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>K4: a folder that was refused stays refused.
  * </ul>
  *
- * <p>If no node that knows the id can be reached, but a majority can, the node begins: that looks
- * exactly like a first start. It stops when such a node returns.
+ * <p>A node whose settings name no other member has nobody to ask, and begins. It stops when a node
+ * that knows its id reaches it.
  *
  * <p>A passive actor that waits for the disk: one thread calls {@link #runOnce} and {@link
  * #nextDeadlineNanos}; any thread may call the other methods.
@@ -55,17 +58,20 @@ public final class RosterKeeper {
    * The surroundings of a keeper.
    *
    * @param membership the configuration in force; any thread calls it
+   * @param foundingLevel gets the feature level at which this node's cluster begins to serve
    * @param send sends to a peer, or drops the message
    * @param signal is called when a turn is due; must not block
    */
   public record Ports(
       Supplier<Membership> membership,
+      IntConsumer foundingLevel,
       BiConsumer<NodeId, RosterMessage> send,
       TimeSource time,
       Runnable signal,
       ReplicaListener listener) {}
 
   private final NodeId self;
+  private final int supportedLevel;
   private final long folder;
   private final RosterFile file;
   private final Ports ports;
@@ -83,22 +89,38 @@ public final class RosterKeeper {
   /** With the records that this turn will write. */
   private Roster roster;
 
+  /** See {@link RosterFile.Content#foundingLevel}. */
+  private int foundingLevel;
+
+  /** The folders with which this process has founded the cluster. */
+  private Map<NodeId, Long> cofounders = Map.of();
+
+  private volatile @Nullable String obstacle;
   private volatile Roster durable;
   private volatile boolean takesPart;
   private long nextSendNanos;
 
   /**
+   * @param supportedLevel the highest feature level that this program supports
    * @param hardState of the log; that of an empty folder has no term
    * @param random becomes the id of the folder if that is empty; another number after each start
    * @throws IdHasRunException if this folder was refused before
    * @throws IOException if the disk fails
    */
-  public RosterKeeper(NodeId self, HardState hardState, RosterFile file, long random, Ports ports)
+  public RosterKeeper(
+      NodeId self,
+      int supportedLevel,
+      HardState hardState,
+      RosterFile file,
+      long random,
+      Ports ports)
       throws IOException {
     this.self = self;
+    this.supportedLevel = supportedLevel;
     this.file = file;
     this.ports = ports;
     roster = file.content().roster();
+    foundingLevel = file.content().foundingLevel();
     durable = roster;
     startedEmpty = !roster.has(self) && hardState.term() == 0;
     NodeId refusedBy = file.content().refusedBy();
@@ -109,7 +131,7 @@ public final class RosterKeeper {
     folder = roster.folders().getOrDefault(self, startedEmpty ? drawn : Roster.OLDER_FOLDER);
     nextSendNanos = ports.time().monotonicNanos();
     if (startedEmpty) {
-      firstStart = new FirstStart(self, ports.membership().get());
+      firstStart = new FirstStart(self, ports.membership().get(), supportedLevel, foundingLevel);
     } else if (!roster.has(self)) {
       recordWhatTheLogProves(hardState);
     }
@@ -121,8 +143,10 @@ public final class RosterKeeper {
   }
 
   /**
-   * The log is older than the roster. A leader raises the feature level only when it has heard from
-   * all members, and promotes only learners that have caught up.
+   * The log is older than the roster. A level above the oldest means that every founder has
+   * answered, and a leader promotes only learners that have caught up. So all voters count as
+   * having run. That refuses a founder that answered and died before it began, which errs on the
+   * safe side.
    */
   private void recordWhatTheLogProves(HardState hardState) {
     record(self, folder);
@@ -151,6 +175,11 @@ public final class RosterKeeper {
   /** Whether this node may send messages and beats, and serve reads of its own state. */
   public boolean takesPart() {
     return takesPart;
+  }
+
+  /** Why this node does not take part yet, and what to do; null if nothing needs doing. */
+  public @Nullable String obstacle() {
+    return obstacle;
   }
 
   /**
@@ -234,12 +263,14 @@ public final class RosterKeeper {
     if (message instanceof Message.Heartbeat heartbeat && heartbeat.commitIndex() > 0) {
       throw refusedBy(from); // A leader announces only what the receiver has acknowledged.
     }
+    long now = ports.time().monotonicNanos();
     if (senderFolder != Roster.UNKNOWN_FOLDER) {
       asking.expect(from);
     } else if (message instanceof Message.FromLeader) {
-      asking.ledWithoutRoster(from);
+      asking.ledWithoutRoster(from, now);
     } else {
-      asking.heardWithoutRoster(from);
+      boolean isEmpty = message instanceof Message.PreVote(_, var last) && last.index() == 0;
+      asking.heardWithoutRoster(from, isEmpty, now);
     }
   }
 
@@ -250,7 +281,8 @@ public final class RosterKeeper {
   }
 
   private void asked(NodeId from, long senderFolder) {
-    ports.send().accept(from, known(senderFolder));
+    boolean isCofounder = cofounders.get(from) instanceof Long founded && founded == senderFolder;
+    ports.send().accept(from, known(senderFolder, isCofounder));
   }
 
   private void told(NodeId from, long senderFolder, RosterMessage.Known known) {
@@ -270,10 +302,7 @@ public final class RosterKeeper {
       agreeing.add(from);
     }
     if (asking != null && known.askedBy() == folder) {
-      asking.answered(from, known.voters());
-      known.voters().stream()
-          .filter(known.roster()::lacksFolderOf)
-          .forEach(voter -> asking.knownWithoutRoster(voter, known.voters()));
+      asking.answered(from, senderFolder, known, ports.time().monotonicNanos());
     } else if (asking != null) {
       asking.expect(from);
     }
@@ -305,7 +334,7 @@ public final class RosterKeeper {
 
   private IdHasRunException refusedBy(NodeId witness) {
     takesPart = false;
-    file.write(new RosterFile.Content(durable, witness));
+    file.write(new RosterFile.Content(durable, witness, foundingLevel));
     return new IdHasRunException(self, witness);
   }
 
@@ -316,25 +345,33 @@ public final class RosterKeeper {
   /** Begins if it may, and writes the new records; the peers hear of them at once. */
   private void settle(long nowNanos) {
     if (firstStart != null && firstStart.mayBegin(nowNanos)) {
+      foundingLevel = firstStart.foundingLevel();
+      cofounders = firstStart.cofounders();
       firstStart = null;
       record(self, folder);
     }
     if (!roster.equals(durable)) {
-      file.write(new RosterFile.Content(roster, null));
+      file.write(new RosterFile.Content(roster, null, foundingLevel));
       durable = roster;
       nextSendNanos = nowNanos;
     }
-    takesPart = firstStart == null;
+    FirstStart asking = firstStart;
+    // A founder that still asks must serve nothing, whatever the others will turn out to support.
+    ports
+        .foundingLevel()
+        .accept(asking != null && asking.isFounder() ? supportedLevel : foundingLevel);
+    obstacle = asking == null ? null : asking.obstacle();
+    takesPart = asking == null;
   }
 
   private void send(long nowNanos) {
     FirstStart asking = firstStart;
     if (asking != null) {
-      asking.missing().forEach(peer -> ports.send().accept(peer, new RosterMessage.Question()));
+      asking.peers().forEach(peer -> ports.send().accept(peer, new RosterMessage.Question()));
       nextSendNanos = nowNanos + ASK_EVERY_NANOS;
       return;
     }
-    RosterMessage known = known(Roster.UNKNOWN_FOLDER);
+    RosterMessage known = known(Roster.UNKNOWN_FOLDER, false);
     for (NodeId member : ports.membership().get().members()) {
       if (!member.equals(self)) {
         ports.send().accept(member, known);
@@ -343,7 +380,9 @@ public final class RosterKeeper {
     nextSendNanos = nowNanos + TELL_EVERY_NANOS;
   }
 
-  private RosterMessage.Known known(long askedBy) {
-    return new RosterMessage.Known(askedBy, ports.membership().get().voters(), roster);
+  private RosterMessage.Known known(long askedBy, boolean isCofounder) {
+    List<NodeId> voters = ports.membership().get().voters();
+    return new RosterMessage.Known(
+        askedBy, voters, roster, supportedLevel, foundingLevel, isCofounder);
   }
 }

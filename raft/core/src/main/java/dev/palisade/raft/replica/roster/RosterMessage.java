@@ -16,8 +16,18 @@ public sealed interface RosterMessage {
    *     does not count; {@link Roster#UNKNOWN_FOLDER} if nobody asked
    * @param voters of the sender's configuration
    * @param roster has the sender itself unless it is still asking
+   * @param supportedLevel the highest feature level of the sender's program
+   * @param foundingLevel the level that all founders support; 0 if the sender does not know it
+   * @param isCofounder whether the sender has founded the cluster with the folder that asked
    */
-  record Known(long askedBy, List<NodeId> voters, Roster roster) implements RosterMessage {
+  record Known(
+      long askedBy,
+      List<NodeId> voters,
+      Roster roster,
+      int supportedLevel,
+      int foundingLevel,
+      boolean isCofounder)
+      implements RosterMessage {
     public Known {
       voters = List.copyOf(voters);
     }

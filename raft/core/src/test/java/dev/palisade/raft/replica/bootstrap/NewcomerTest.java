@@ -2,6 +2,7 @@ package dev.palisade.raft.replica.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
@@ -67,9 +68,46 @@ class NewcomerTest {
       Newcomer node = founder(EMPTY);
       decide(node, new Founding(EMPTY, N2), third);
       assertThat(node.state()).as("beside %s", third).isEqualTo(new Founding(EMPTY, N1));
-      decide(node, new Founding(EMPTY, N2), DOWN);
+      decide(node, new Founding(EMPTY, N2), new Founding(EMPTY, N3));
       assertThat(node.state()).isNotEqualTo(new Founding(EMPTY, N1));
     }
+  }
+
+  @Test
+  void anEmptyMajorityWaitsForTheThirdFounderAndNamesIt() {
+    Newcomer node = founder(EMPTY);
+    decide(node, new Founding(EMPTY, N2, 65, 65, 7), DOWN);
+
+    assertThat(node.decide(100 * Newcomer.LONG_PATIENCE_NANOS)).isEqualTo(WAIT);
+    assertThat(node.state()).isEqualTo(new Founding(EMPTY, N1));
+    assertThat(node.foundingLevel()).isZero();
+    assertThat(node.obstacles().getLast())
+        .startsWith("waiting for m3:2380:")
+        .contains("Start every founder");
+  }
+
+  @Test
+  void twoFoundersFinishAtTheLevelOfAllIfTheThirdDiesAfterItsPromise() {
+    Newcomer node = founder(EMPTY);
+    answer(node, 2, new Founding(EMPTY, N2));
+    Answer older = from(3, new Founding(EMPTY, N3));
+    node.answered("m3:2380", new Answer(older.state(), older.sender(), 15));
+    node.decide(0);
+
+    Decision decision = decide(node, new Founding(EMPTY, N2, 65, 65, 7), DOWN);
+
+    assertThat(decision).isEqualTo(new Decision.Start(new Identity(7, N1, THREE, EMPTY)));
+    assertThat(node.foundingLevel()).isEqualTo(15);
+  }
+
+  @Test
+  void aReplacingFounderThatHasHeardAllEntersThoughOneHasDied() {
+    Newcomer node = replacing(new Founding(EMPTY, N1));
+    decide(node, new Founding(EMPTY, N2), new Founding(EMPTY, N3));
+
+    assertThat(decide(node, new Running(7, EMPTY, THREE, List.of(N2)), DOWN))
+        .isInstanceOf(Decision.Start.class);
+    assertThat(node.foundingLevel()).isEqualTo(FeatureLevel.newest());
   }
 
   @ParameterizedTest
@@ -103,18 +141,18 @@ class NewcomerTest {
     assertThat(node.peers()).contains("m4:2380");
     answer(node, 4, old);
     assertThat(decide(node, old, old)).isEqualTo(WAIT);
-    assertThat(decide(node, new Founding(next, N2), DOWN)).isEqualTo(WAIT);
+    assertThat(decide(node, new Founding(next, N2), new Founding(next, N3))).isEqualTo(WAIT);
     assertThat(node.state()).isEqualTo(new Founding(next, N1));
 
     answer(node, 4, DOWN);
-    decide(node, new Founding(next, N2), DOWN);
+    decide(node, new Founding(next, N2), new Founding(next, N3));
     assertThat(node.state()).isNotEqualTo(new Founding(next, N1));
   }
 
   @Test
   void aFounderAcceptsNothingBelowItsPromise() {
-    Newcomer node = Newcomer.founding(new Founding(EMPTY, N1, 130, 0, 0), false, 1, _ -> {});
-    assertThat(decide(node, new Founding(EMPTY, N2, 65, 65, 7), DOWN)).isEqualTo(WAIT);
+    Newcomer node = Newcomer.founding(new Founding(DATA, N1, 130, 0, 0), false, 1, _ -> {});
+    assertThat(decide(node, new Founding(DATA, N2, 65, 65, 7), DOWN)).isEqualTo(WAIT);
     assertThat(((Founding) node.state()).accepted()).isZero();
   }
 
@@ -150,7 +188,9 @@ class NewcomerTest {
     assertThat(alone.decide(Newcomer.LONG_PATIENCE_NANOS)).isInstanceOf(Decision.Start.class);
 
     Newcomer node = founder(EMPTY);
-    decide(node, new Founding(EMPTY, N2), new Silent("timed out", true));
+    node.calledBy("m4:2380", -Newcomer.PATIENCE_NANOS);
+    answer(node, 4, new Silent("timed out", true));
+    decide(node, new Founding(EMPTY, N2), new Founding(EMPTY, N3));
     assertThat(node.state()).isEqualTo(new Founding(EMPTY, N1));
     node.decide(Newcomer.LONG_PATIENCE_NANOS);
     assertThat(node.state()).isNotEqualTo(new Founding(EMPTY, N1));

@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica.roster;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -9,8 +10,10 @@ import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -22,6 +25,9 @@ final class Keepers implements TimeSource {
   private final TreeMap<Integer, FaultDisk> disks = new TreeMap<>();
   private final TreeMap<Integer, RosterKeeper> running = new TreeMap<>();
   private final TreeSet<Integer> refused = new TreeSet<>();
+  private final TreeMap<Integer, Integer> programs = new TreeMap<>();
+  private final TreeMap<Integer, Integer> foundingLevels = new TreeMap<>();
+  private final Set<List<Integer>> cut = new HashSet<>();
   private Membership membership;
   private long nowNanos;
   private long starts;
@@ -59,20 +65,48 @@ final class Keepers implements TimeSource {
     RosterKeeper.Ports ports =
         new RosterKeeper.Ports(
             known,
+            level -> foundingLevels.put(node, level),
             (to, message) -> carry(node, to, message),
             this,
             () -> {},
             new ReplicaListener() {});
     RosterFile file = RosterFile.open(disk(node));
     refused.remove(node);
-    running.put(node, new RosterKeeper(new NodeId(node), log, file, ++starts << 8, ports));
+    running.put(
+        node,
+        new RosterKeeper(
+            new NodeId(node),
+            programs.getOrDefault(node, FeatureLevel.newest()),
+            log,
+            file,
+            ++starts << 8,
+            ports));
   }
 
   private void carry(int from, NodeId to, RosterMessage message) {
     RosterKeeper receiver = running.get(to.value());
-    if (receiver != null) {
+    if (receiver != null && !cut.contains(List.of(from, to.value()))) {
       receiver.received(new NodeId(from), keeper(from).folder(), message);
     }
+  }
+
+  /** From now on, the messages in this direction are lost. */
+  void cut(int from, int to) {
+    cut.add(List.of(from, to));
+  }
+
+  void heal() {
+    cut.clear();
+  }
+
+  /** From its next start on, the node's program supports only this feature level. */
+  void install(int node, int level) {
+    programs.put(node, level);
+  }
+
+  /** What the keeper has last told its replica. */
+  int foundingLevel(int node) {
+    return Objects.requireNonNull(foundingLevels.get(node));
   }
 
   void stop(int... nodes) {

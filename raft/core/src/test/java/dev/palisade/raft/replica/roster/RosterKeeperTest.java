@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
@@ -13,6 +14,7 @@ import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.log.FaultDisk;
 import dev.palisade.raft.log.Loss;
 import dev.palisade.raft.log.PowerLost;
+import dev.palisade.raft.log.RosterFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,22 +51,92 @@ class RosterKeeperTest {
   }
 
   @Test
-  void twoOfThreeWaitAWhileForTheThirdAndThenBegin() throws IOException {
-    nodes.start(1);
-    nodes.runMillis(LONG);
-    nodes.start(2);
-    nodes.runMillis(1_900);
+  void twoOfThreeWaitForTheThirdAndNameIt() throws IOException {
+    run(1, 2);
     assertThat(nodes.takingPart()).isEmpty();
-    nodes.runMillis(300);
-    assertThat(nodes.takingPart()).containsExactly(1, 2);
+    assertThat(nodes.keeper(1).obstacle())
+        .startsWith("waiting for n3:")
+        .contains("Start every founder");
+
+    nodes.start(3);
+    nodes.runMillis(MOMENT);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3);
+    assertThat(nodes.keeper(1).obstacle()).isNull();
   }
 
   @Test
-  void theThirdBeginsMuchLaterAlsoWhileAnotherIsDown() throws IOException {
+  void twoEmptyNodesDoNotHideTheDataOfAThirdThatIsDown() throws IOException {
+    run(1, 2, 3);
+    nodes.stop(3);
+    nodes.wipe(1, 2);
     run(1, 2);
+    assertThat(nodes.takingPart()).isEmpty();
+    run(3);
+    assertThat(nodes.refused()).containsExactly(1, 2);
+  }
+
+  @Test
+  void anOldAnswerNoLongerSaysThatAFounderIsEmpty() throws IOException {
+    run(1, 2);
+    nodes.stop(2);
+    nodes.runMillis(LONG);
+    run(3);
+    assertThat(nodes.takingPart()).isEmpty();
+  }
+
+  @Test
+  void twoEmptyNodesDoNotOutvoteARestoredOne() throws IOException {
+    nodes.startWithLog(1, USED_LOG);
+    run(2, 3);
+    assertThat(nodes.takingPart()).containsExactly(1);
+    assertThat(nodes.keeper(2).obstacle())
+        .startsWith("n1 has data, but a majority of the nodes is empty");
+
+    nodes.startWithLog(2, USED_LOG);
+    nodes.runMillis(MOMENT);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void twoGoOnAtTheLevelOfAllIfTheThirdDiesAfterOneAnswer() throws IOException {
+    nodes.install(3, 15);
+    foundWithoutTheThird();
+    assertThat(nodes.takingPart()).containsExactly(1, 2);
+
+    run(1, 2);
+    assertThat(List.of(nodes.foundingLevel(1), nodes.foundingLevel(2))).containsOnly(15);
+  }
+
+  @Test
+  void aLateFounderEntersARunningMajorityAndNoMinority() throws IOException {
+    foundWithoutTheThird();
     nodes.stop(1);
     run(3);
-    assertThat(nodes.takingPart()).containsExactly(2, 3);
+    assertThat(nodes.takingPart()).containsExactly(2);
+    run(1);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3);
+    assertThat(nodes.foundingLevel(3)).isEqualTo(FeatureLevel.newest());
+  }
+
+  @Test
+  void aLateFounderOfFiveNeedsThreeOthers() throws IOException {
+    nodes.change(ofVoters(1, 2, 3, 4, 5));
+    nodes.startWithLog(1, USED_LOG);
+    nodes.startWithLog(2, USED_LOG);
+    run(5);
+    assertThat(nodes.takingPart()).containsExactly(1, 2);
+    nodes.startWithLog(3, USED_LOG);
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3, 5);
+  }
+
+  @Test
+  void foundersThatABootstrapHasPreparedNeedOnlyAMajority() throws IOException {
+    RosterFile.prepare(nodes.disk(1), 15);
+    RosterFile.prepare(nodes.disk(2), 15);
+    run(1, 2);
+    assertThat(nodes.takingPart()).containsExactly(1, 2);
+    assertThat(nodes.foundingLevel(1)).isEqualTo(15);
   }
 
   @Test
@@ -117,9 +189,12 @@ class RosterKeeperTest {
 
   @Test
   void aWipedNodeIsRefusedByAPeerThatOnlyHeardOfIt() throws IOException {
-    run(1, 2);
+    foundWithoutTheThird();
+    nodes.cut(2, 3);
+    nodes.startWithLog(3, USED_LOG);
+    nodes.runMillis(LONG);
+    nodes.heal();
     nodes.wipe(2);
-    run(3);
     nodes.stop(1);
     run(2);
     assertThat(nodes.refused()).containsExactly(2);
@@ -150,7 +225,8 @@ class RosterKeeperTest {
   void anAnswerToAnotherFolderDoesNotCount() throws IOException {
     nodes.start(2);
     long other = nodes.keeper(2).folder() + 4;
-    RosterMessage late = new RosterMessage.Known(other, List.of(ONE, TWO, THREE), Roster.EMPTY);
+    RosterMessage late =
+        new RosterMessage.Known(other, List.of(ONE, TWO, THREE), Roster.EMPTY, 16, 16, true);
     nodes.keeper(2).received(ONE, 77, late);
     nodes.runMillis(LONG);
     assertThat(nodes.takingPart()).isEmpty();
@@ -172,15 +248,17 @@ class RosterKeeperTest {
     assertThat(admits(1, 2)).isTrue();
   }
 
-  /** Nodes 2 and 3 see exactly what they would see at the first start of a cluster. */
+  /** The settings of nodes 2 and 3 name no other founder. */
   @Test
   void aWipedNodeThatBeganUnrecognizedIsIgnoredAndStoppedByThePeerThatKnowsIt() throws IOException {
-    run(1, 2);
+    foundWithoutTheThird();
     nodes.stop(1);
     nodes.wipe(2);
+    nodes.change(ofVoters(2, 3));
     run(2, 3);
     assertThat(nodes.takingPart()).containsExactly(2, 3);
 
+    nodes.change(ofVoters(1, 2, 3));
     nodes.start(1);
     assertThat(admits(1, 2)).isFalse();
     nodes.runMillis(MOMENT);
@@ -201,7 +279,7 @@ class RosterKeeperTest {
   void neitherAMemberNorAStrangerCanStopAnEstablishedNode() throws IOException {
     run(1, 2, 3);
     Roster wrong = Roster.EMPTY.with(TWO, 99, ofVoters(2));
-    RosterMessage lie = new RosterMessage.Known(0, List.of(TWO), wrong);
+    RosterMessage lie = new RosterMessage.Known(0, List.of(TWO), wrong, 16, 0, false);
 
     nodes.keeper(2).received(ONE, nodes.keeper(1).folder(), lie);
     nodes.keeper(2).received(new NodeId(9), 9, lie);
@@ -278,9 +356,10 @@ class RosterKeeperTest {
   }
 
   @Test
-  void aNewNodeFoundsAClusterWithAPeerWithoutARoster() throws IOException {
+  void aNewNodeFoundsAClusterWithPeersWithoutARoster() throws IOException {
     nodes.start(2);
     nodes.keeper(2).admits(ONE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
+    nodes.keeper(2).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
     nodes.runMillis(LONG);
     assertThat(nodes.takingPart()).containsExactly(2);
   }
@@ -305,6 +384,17 @@ class RosterKeeperTest {
         .hasSize(Roster.MOST_NODES)
         .containsKeys(ONE, new NodeId(Roster.MOST_NODES + 1))
         .doesNotContainKey(TWO);
+  }
+
+  /** Node 3 answers only node 1, and dies before it has heard anything but that question. */
+  private void foundWithoutTheThird() throws IOException {
+    nodes.cut(3, 2);
+    nodes.cut(2, 3);
+    nodes.start(1, 2, 3);
+    nodes.runMillis(10);
+    nodes.stop(3);
+    nodes.heal();
+    nodes.runMillis(LONG);
   }
 
   private void run(int... started) throws IOException {
