@@ -106,22 +106,24 @@ class EmptyFolderIT {
   }
 
   @Test
-  @Tag("slow")
-  void aRecreatedVolumeOfTheLeaderIsNoticedByANodeThatStartedLate() throws Exception {
-    cluster.start(3);
-    cluster.start(1);
+  @Tag("long")
+  void twoEmptyNodesWaitForTheThirdWhichHasTheData() throws Exception {
+    LocalClusterStart.startAll(cluster);
     put("key", "acknowledged");
-    int leader = LocalClusterStart.awaitLeader(cluster, PATIENCE);
-    int follower = 4 - leader;
-    cluster.kill(leader);
-    cluster.start(2);
-    put("later", "acknowledged");
-    cluster.kill(follower);
-    recreateVolume(leader);
+    awaitEqual(endpoints);
+    cluster.killAll();
 
-    startByHand(leader, dataOf(leader)).assertRefused();
+    ByHand first = startByHand(1, dataOf(1).resolveSibling("unmounted"));
+    ByHand second = startByHand(2, dataOf(2).resolveSibling("unmounted"));
+    await("the name of the missing founder")
+        .atMost(PATIENCE)
+        .until(() -> Files.readString(first.output()).contains("waiting for n3: empty nodes"));
+    assertServesNoStaleRead(1);
+    cluster.start(3);
+    first.assertRefused();
+    second.assertRefused();
 
-    cluster.start(follower);
+    cluster.start(1);
     assertThat(get("key")).isEqualTo("acknowledged");
   }
 

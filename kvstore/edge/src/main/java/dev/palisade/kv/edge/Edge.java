@@ -96,6 +96,7 @@ public final class Edge {
     limits = settings.limits();
     connections = ports.connections();
     ClientTurns turns = ports.turns();
+    replica.stateHas(state.get().featureLevel());
     leadership.foundingWhile(
         () -> state.get().featureLevel() < replica.servingLevel() && !replica.isRepairing());
     space = new Space(time);

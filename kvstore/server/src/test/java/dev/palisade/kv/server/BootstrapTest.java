@@ -85,13 +85,14 @@ class BootstrapTest {
   }
 
   @Test
-  void aLateFounderEntersAndAWipedOneIsRefused() throws Exception {
+  void allFoundersFormOneClusterAndAWipedOneIsRefused() throws Exception {
     Future<ServerConfig> first = a.start(false, a, b, c);
-    long cluster = b.start(false, c, b, a).get().clusterId();
-    assertThat(first.get().clusterId()).isEqualTo(cluster);
-    a.put();
+    Future<ServerConfig> second = b.start(false, c, b, a);
     Files.createDirectories(c.data().resolve("lost+found"));
-    assertThat(c.start(false, a, b, c).get().clusterId()).isEqualTo(cluster);
+    long cluster = c.start(false, a, b, c).get().clusterId();
+    assertThat(first.get().clusterId()).isEqualTo(cluster);
+    assertThat(second.get().clusterId()).isEqualTo(cluster);
+    a.put();
     assertThat(c.get().getCount()).isOne();
 
     c.stop();

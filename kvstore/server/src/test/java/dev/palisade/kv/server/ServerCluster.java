@@ -2,6 +2,7 @@ package dev.palisade.kv.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.Canary;
 import dev.palisade.kv.server.observe.ServerFigures;
@@ -20,7 +21,9 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.RoleName;
+import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.NoSnapshots;
+import dev.palisade.raft.runtime.FileDisk;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -65,7 +68,8 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   /**
-   * @param absent further voters, from id 4 on, that never start and so keep the feature level at 1
+   * @param absent further voters, from id 4 on, that never start; the cluster stays at feature
+   *     level 1, as one that an older release has founded without them
    */
   public ServerCluster(Path directory, Map<String, String> settings, int absent)
       throws IOException {
@@ -87,6 +91,13 @@ public final class ServerCluster implements AutoCloseable {
       texts.add(i + "=127.0.0.1:" + LoopbackPorts.next() + ",127.0.0.1:" + clientPort);
     }
     members = String.join(";", texts);
+    if (absent > 0) {
+      for (NodeId id : clientPorts.keySet()) {
+        try (FileDisk log = FileDisk.open(new DataFolder(directory.resolve(id.toString())).log())) {
+          RosterFile.prepare(log, FeatureLevel.OLDEST);
+        }
+      }
+    }
     startAll();
     if (size > 1 && !settings.apply(IMPATIENT).containsKey(ELECTION_TIMEOUT)) {
       Awaitility.await("a patient leader")

@@ -169,7 +169,7 @@ final class CoreDriver<R> {
     restraint = now;
   }
 
-  /** Any thread may call {@code foundersSupport} and {@code servingLevel}. */
+  /** Other threads may use only what it declares for any thread. */
   FeatureLevels levels() {
     return levels;
   }

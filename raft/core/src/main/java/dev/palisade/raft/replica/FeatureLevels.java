@@ -28,6 +28,9 @@ final class FeatureLevels {
   /** What all founders support; 0 if this node does not know. Any thread sets it. */
   private volatile int founding;
 
+  /** The level of a restored state, which every member has too. Any thread sets it. */
+  private volatile int inherited;
+
   /** The lowest level that a member has reported. */
   private volatile int reachable = Integer.MAX_VALUE;
 
@@ -60,10 +63,19 @@ final class FeatureLevels {
     founding = level;
   }
 
+  void stateHas(int level) {
+    inherited = level;
+  }
+
+  /** What all members of the first configuration support, heard or not. */
+  private int firstLevel() {
+    return Math.max(founding, inherited);
+  }
+
   /** The level that the state must have before this node serves; 0 for any. Any thread. */
   int servingLevel(Membership membership) {
     int level = membership.featureLevel();
-    return Math.min(founding, level == FeatureLevel.OLDEST ? reachable : level);
+    return Math.min(firstLevel(), level == FeatureLevel.OLDEST ? reachable : level);
   }
 
   /** Whether a leader must append no command and no other change until it has raised the level. */
@@ -98,7 +110,7 @@ final class FeatureLevels {
       return 0;
     }
     int all = own;
-    int unheard = membership.featureLevel() == FeatureLevel.OLDEST ? founding : 0;
+    int unheard = membership.featureLevel() == FeatureLevel.OLDEST ? firstLevel() : 0;
     for (NodeId member : membership.members()) {
       int least = membership.profileOf(member) == null ? 0 : FeatureLevel.IN_PLACE;
       all = Math.min(all, supported.getOrDefault(member, Math.max(least, unheard)));

@@ -305,6 +305,11 @@ public final class Replica<R> {
     driver.levels().foundersSupport(level);
   }
 
+  /** The state follows the rules of this level. After a restore, all first members have it too. */
+  public void stateHas(int level) {
+    driver.levels().stateHas(level);
+  }
+
   /** The feature level that the state must have before this node serves a call; 0 for any. */
   public int servingLevel() {
     return driver.levels().servingLevel(membership());
