@@ -42,6 +42,8 @@ var (
 	passing = regexp.MustCompile("^(ResourceExhausted: (etcdserver|palisade): " +
 		"|Unavailable: (etcdserver: no leader|palisade: " +
 		"(.*; use another node|cannot check the login|too many)))")
+	// The store keeps a later turn for a waiter that asks again.
+	native = regexp.MustCompile("^FailedPrecondition: palisade: fenced: the native lock ")
 )
 
 var (
@@ -162,6 +164,9 @@ func (t *Turn) acquire(ctx context.Context, holder string) error {
 		switch {
 		case errors.Is(err, rpctypes.ErrLeaseNotFound):
 			return t.end("its lease has ended")
+		case is(native, err):
+			why = rpctypes.ErrorDesc(err)
+			pause(ctx, retryPause)
 		case errors.Is(err, ErrLockLost) || is(final, err):
 			return err
 		case err != nil:

@@ -22,6 +22,8 @@ const FINAL = new RegExp('^\\d+ (INVALID_ARGUMENT|NOT_FOUND|PERMISSION_DENIED|FA
 const PASSING = new RegExp('^\\d+ (RESOURCE_EXHAUSTED: (etcdserver|palisade): '
   + '|UNAVAILABLE: (etcdserver: no leader|palisade: '
   + '(.*; use another node|cannot check the login|too many)))');
+// The store keeps a later turn for a waiter that asks again.
+const NATIVE = /^\d+ FAILED_PRECONDITION: palisade: fenced: the native lock /;
 
 /** The turn is over, and this write was not applied. Stop working. */
 export class LockLost extends Error { override name = 'LockLost'; }
@@ -143,7 +145,8 @@ class Turn {
         } else await sleep(RETRY_MILLIS);
       } catch (error) {
         if (error instanceof etcd.EtcdLeaseInvalidError) throw this.end('its lease has ended');
-        if (error instanceof LockLost || isFinal(error)) throw error;
+        const isNative = error instanceof Error && NATIVE.test(error.message);
+        if (error instanceof LockLost || (isFinal(error) && !isNative)) throw error;
         why = String(error);
         this.note(error);
         await sleep(RETRY_MILLIS);

@@ -34,6 +34,8 @@ _PASSING = re.compile(
     "RESOURCE_EXHAUSTED: (etcdserver|palisade): "
     "|UNAVAILABLE: (etcdserver: no leader|palisade: "
     "(.*; use another node|cannot check the login|too many))")
+# The store keeps a later turn for a waiter that asks again.
+_NATIVE = re.compile("FAILED_PRECONDITION: palisade: fenced: the native lock ")
 
 
 class LockLost(Exception):
@@ -161,7 +163,7 @@ class Turn:
             except RpcError as error:
                 if error.code().name == "NOT_FOUND":
                     raise self._end("its lease has ended") from error
-                if _is(_FINAL, error):
+                if _is(_FINAL, error) and not _is(_NATIVE, error):
                     raise
                 why = error.details()
                 self._back_off(error)

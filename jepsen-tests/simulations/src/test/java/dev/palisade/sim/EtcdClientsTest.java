@@ -23,7 +23,8 @@ class EtcdClientsTest {
         "etcd LeaseRevoke",
         "put",
         "txn",
-        "grant");
+        "grant",
+        "native turn");
   }
 
   @Test

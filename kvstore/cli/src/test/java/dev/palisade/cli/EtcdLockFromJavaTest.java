@@ -214,17 +214,38 @@ class EtcdLockFromJavaTest {
   }
 
   @Test
-  @Tag("long")
-  void healthNamesALockThatIsTakenInBothWays() {
-    client.locks().acquire("only-etcd", ETCD).close();
-    client.locks().acquire("only-native", AcquireOptions.standard()).close();
-    client.locks().acquire("mixed", ETCD).close();
-    assertThat(run("health").out()).doesNotContain("exclude");
+  void itTakesTurnsWithTheNativeLockOfItsName() {
+    AcquireOptions natively = AcquireOptions.ttl(Duration.ofHours(1));
+    LockHandle first = client.locks().acquire("both", natively);
+    assertIsHeld("both", ETCD, "native lock");
+    await().atMost(PATIENCE).until(() -> waitersOf("both") == 0);
+    CompletableFuture<LockHandle> second = client.locks().acquireAsync("both", ETCD);
+    await().atMost(PATIENCE).until(() -> waitersOf("both") == 1);
+    CompletableFuture<LockHandle> third = client.locks().acquireAsync("both", natively);
+    await().atMost(PATIENCE).until(() -> waitersOf("both") == 2);
 
-    client.locks().acquire("mixed", AcquireOptions.standard()).close();
+    first.close();
+    assertThat(second.join().token().token()).isGreaterThan(first.token().token());
+    assertIsHeld("both", natively, "etcd");
+    assertThat(third).isNotDone();
+    second.join().close();
 
-    assertThat(run("health").out().replaceAll("\\s+", " "))
-        .contains("used 'mixed' both", "do not exclude each other");
+    try (LockHandle last = third.join()) {
+      assertThat(last.token().token()).isGreaterThan(second.join().token().token());
+    }
+  }
+
+  private void assertIsHeld(String lock, AcquireOptions options, String holder) {
+    for (Duration wait : List.of(Duration.ZERO, Duration.ofMillis(50))) {
+      assertThatExceptionOfType(FencedException.class)
+          .isThrownBy(() -> client.locks().acquire(lock, options.wait(wait)))
+          .matches(held -> held.reason() == FencedException.Reason.HELD)
+          .withMessageContaining(holder);
+    }
+  }
+
+  private long waitersOf(String lock) {
+    return client.locks().queue(lock).waiting();
   }
 
   @Test

@@ -114,8 +114,8 @@ public final class AcquireOptions {
 
   /**
    * Takes the lock that {@code etcdctl lock} and the files for Python, Go and Node take, in place
-   * of the native lock of that name. The two kinds do not exclude each other. A write with its
-   * token proves the lock's key, as {@link Fences#protectByLock(String, String)} demands.
+   * of the native lock of that name. The two kinds exclude each other, and take turns. A write with
+   * its token proves the lock's key, as {@link Fences#protectByLock(String, String)} demands.
    *
    * @throws IllegalArgumentException together with {@link #shared} or {@link #permits(long, long)}
    */

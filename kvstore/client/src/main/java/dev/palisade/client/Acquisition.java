@@ -278,7 +278,10 @@ final class Acquisition {
 
   private void onPlace(KeptLease lease, Place place, @Nullable Throwable failure) {
     if (failure != null) {
-      if (Refusals.isTemporary(failure) && waitsWith(lease)) {
+      Place refused = kind.placeAfter(failure);
+      if (refused != null) {
+        proceed(lease, refused, false);
+      } else if (Refusals.isTemporary(failure) && waitsWith(lease)) {
         failOrRepeat(failure, true, () -> askForPlace(lease));
       } else {
         queueAgainOrFail(lease, failure);
@@ -338,7 +341,10 @@ final class Acquisition {
 
   private void onTurn(KeptLease lease, Place before, Place now, @Nullable Throwable failure) {
     if (failure != null) {
-      if (Refusals.isTemporary(failure)) {
+      Place refused = kind.placeAfter(failure);
+      if (refused != null) {
+        proceed(lease, refused, false);
+      } else if (Refusals.isTemporary(failure)) {
         long pauseMillis =
             Math.min(
                 Refusals.pauseMillis(failure, PAUSE_MILLIS, platform),

@@ -3,6 +3,7 @@ package dev.palisade.client;
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.kv.FenceState;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How an {@link Acquisition} talks about the queue of one lock: a native one, or one of etcd. Under
@@ -42,6 +43,11 @@ interface LockKind {
       Duration atMost,
       Duration timeout,
       boolean followsJoin);
+
+  /** The state of a contender that waits although its request has failed so; otherwise null. */
+  default @Nullable Place placeAfter(Throwable failure) {
+    return null;
+  }
 
   /** Runs the next look when it is worth a call, and at the latest after this long. */
   void beforeLook(Place place, long cluster, Duration atMost, Runnable look);

@@ -2,6 +2,7 @@ package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.client.engine.Call;
+import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.FenceState;
@@ -14,13 +15,23 @@ import dev.palisade.proto.kv.TxnResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lock that etcd's clients take. Each contender puts the key NAME/LEASE, and holds the lock
  * once no older key is left below NAME/. The create revision of that key is its ticket and its
  * token. Every answer begins with the oldest key, and then has the one before the contender's.
+ *
+ * <p>While it is the turn of the native lock of that name, the store refuses the key. It keeps a
+ * later turn for the contender, as long as that asks again.
  */
-record LockOfKeys(String lock, AcquireOptions options, Deletions deletions) implements LockKind {
+record LockOfKeys(String lock, AcquireOptions options, Deletions deletions, Platform platform)
+    implements LockKind {
+  /** The ticket of a contender whose key was refused. */
+  private static final long NO_TICKET = 0;
+
+  private static final long REJOIN_MILLIS = 250;
+
   /** Tells when a key may be gone. */
   interface Deletions {
     /** Runs {@code then} once: after a deletion of the key behind this revision, or in any case. */
@@ -65,6 +76,9 @@ record LockOfKeys(String lock, AcquireOptions options, Deletions deletions) impl
       Duration atMost,
       Duration timeout,
       boolean followsJoin) {
+    if (ticket == NO_TICKET) {
+      return join(lease, cluster, timeout);
+    }
     TxnRequest.Builder txn =
         reading(ticket - 1)
             .addCompares(KeyProofs.proofOf(tokenOf(lease, cluster, ticket)))
@@ -73,8 +87,24 @@ record LockOfKeys(String lock, AcquireOptions options, Deletions deletions) impl
   }
 
   @Override
+  public @Nullable Place placeAfter(Throwable failure) {
+    if (failure instanceof FencedException refusal
+        && refusal.reason() == FencedException.Reason.HELD
+        && !options.waitsNot()) {
+      FenceState holder =
+          FenceState.newBuilder().setFence(lock).setHolder(refusal.holder()).build();
+      return new Place(NO_TICKET, 0, true, holder, ByteString.EMPTY, 0);
+    }
+    return null;
+  }
+
+  @Override
   public void beforeLook(Place place, long cluster, Duration atMost, Runnable look) {
-    deletions.await(place.ahead(), place.revision(), cluster, atMost, look);
+    if (place.ticket() == NO_TICKET) {
+      platform.after(Math.min(REJOIN_MILLIS, atMost.toMillis() + 1), look);
+    } else {
+      deletions.await(place.ahead(), place.revision(), cluster, atMost, look);
+    }
   }
 
   @Override

@@ -61,7 +61,7 @@ public final class Locks {
     }
     LockKind kind =
         options.isEtcd()
-            ? new LockOfKeys(name, options, deletions)
+            ? new LockOfKeys(name, options, deletions, leases.platform())
             : new LockOfFence(name, options, leases.spares());
     return Acquisition.start(
         calls, leases, new Acquisition.Wish(name, options, kind, isBlocking), outages);

@@ -40,8 +40,12 @@ final class HeldLocksClient implements Client {
   private final Map<String, Hold> held = new HashMap<>();
 
   HeldLocksClient(PalisadeClient client, int worker) {
+    this(client, AcquireOptions.ttl(TTL).wait(WAIT).holder("worker-" + worker));
+  }
+
+  HeldLocksClient(PalisadeClient client, AcquireOptions options) {
     this.client = client;
-    options = AcquireOptions.ttl(TTL).wait(WAIT).holder("worker-" + worker);
+    this.options = options;
   }
 
   @Override

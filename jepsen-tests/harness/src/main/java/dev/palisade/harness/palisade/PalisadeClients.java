@@ -36,6 +36,7 @@ public final class PalisadeClients {
           Optional.of(new Holders(cluster, endpoints(cluster), Holders.Hold.FENCE));
       case "lost-lock" -> Optional.of(new Holders(cluster, endpoints(cluster), Holders.Hold.LOCK));
       case "held-locks" -> noting(cluster, HeldLocksClient::new);
+      case "one-name" -> noting(cluster, OneNameClient::new);
       case "watches" -> noting(cluster, (client, _) -> new WatchesClient(client));
       case "set" -> noting(cluster, (client, _) -> new SetClient(client));
       case "full-disk" -> noting(cluster, (client, _) -> new FullDiskClient(client));

@@ -127,8 +127,18 @@ public record HeldLocksWorkload() implements Workload {
       String key, List<Hold> holds, History history, Findings findings) {
     int room = key.startsWith("s") ? PERMITS : 1;
     List<Hold> now = new ArrayList<>();
+    Hold last = null;
     for (Hold hold : holds) {
       now.removeIf(earlier -> earlier.until() < hold.from());
+      if (room == 1 && now.isEmpty() && last != null && hold.token() < last.token()) {
+        findings.wrong(
+            List.of(history.line(last.from()), history.line(hold.from())),
+            "line %d: token %d of %s was granted after a higher one",
+            history.line(hold.from()),
+            hold.token(),
+            key);
+      }
+      last = hold;
       now.add(hold);
       if (now.size() > room) {
         findings.wrong(

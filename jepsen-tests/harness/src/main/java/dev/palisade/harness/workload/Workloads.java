@@ -22,6 +22,7 @@ public final class Workloads {
           new RevisionsWorkload(),
           new StaleReadsWorkload(),
           new MembershipWorkload(),
+          new OneNameWorkload(),
           new ListAppendWorkload(),
           new KubernetesWorkload(),
           EtcdLockWorkload.LOCKS,
@@ -38,8 +39,8 @@ public final class Workloads {
 
   /**
    * Finds workloads by name, separated by commas; {@code all} for every one that neither fills the
-   * disks, nor runs alone, nor needs etcd's API. It also lacks {@code list-append}, because callers
-   * have counted their workers and written their clients for the others.
+   * disks, nor runs alone, nor needs etcd's API. It also lacks {@code list-append} and {@code
+   * one-name}, because callers have counted their workers and written their clients for the others.
    *
    * @throws IllegalArgumentException for an unknown or repeated name; lists the known ones
    */
@@ -48,7 +49,7 @@ public final class Workloads {
       return ALL.stream()
           .filter(each -> each.diskMib() == 0 && !each.runsAlone())
           .filter(each -> !(each instanceof EtcdApiWorkload))
-          .filter(each -> !(each instanceof ListAppendWorkload))
+          .filter(each -> !(each instanceof ListAppendWorkload || each instanceof OneNameWorkload))
           .toList();
     }
     List<Workload> named = new ArrayList<>();

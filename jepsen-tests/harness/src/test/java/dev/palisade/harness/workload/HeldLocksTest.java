@@ -58,6 +58,30 @@ class HeldLocksTest {
   }
 
   @Test
+  void aKindOfLockThatGetsNoTurnIsAViolation() throws Exception {
+    assertThat(judge(new OneNameWorkload(), turns(20, "ok")).outcome()).isEqualTo(Outcome.VERIFIED);
+    assertThat(judge(new OneNameWorkload(), turns(2, "ok")).outcome()).isEqualTo(Outcome.UNDECIDED);
+    CheckResult starved = judge(new OneNameWorkload(), turns(20, "fail"));
+    assertThat(starved.outcome()).isEqualTo(Outcome.VIOLATION);
+    assertThat(starved.summary()).contains("the etcd lock starves: 20 attempts got 0 of 20 turns");
+  }
+
+  /** Each turn of the native lock is followed by an attempt at the etcd lock that ends so. */
+  private static String turns(int count, String end) {
+    String attempt =
+        """
+        {"process":0,"type":"invoke","f":"acquire","key":"l","value":null}
+        {"process":0,"type":"%s","f":"acquire","key":"l","value":%d,"kind":"%s"}
+        """;
+    StringBuilder history = new StringBuilder();
+    for (int turn = 1; turn <= count; turn++) {
+      history.append(attempt.formatted("ok", 2 * turn, "native"));
+      history.append(attempt.formatted(end, 2 * turn + 1, "etcd"));
+    }
+    return history.toString();
+  }
+
+  @Test
   void aHolderThatIsSureOfALostLockIsAViolationEvenIfItsWriteIsRefused() throws Exception {
     String unsure =
         """

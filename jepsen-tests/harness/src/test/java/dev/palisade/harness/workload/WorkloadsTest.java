@@ -147,6 +147,7 @@ class WorkloadsTest {
         .containsAll(Workloads.named("all"))
         .filteredOn(each -> !Workloads.named("all").contains(each))
         .containsExactly(
+            new OneNameWorkload(),
             new ListAppendWorkload(),
             new KubernetesWorkload(),
             EtcdLockWorkload.LOCKS,

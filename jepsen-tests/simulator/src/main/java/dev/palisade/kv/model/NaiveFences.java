@@ -81,7 +81,7 @@ final class NaiveFences {
     return past.of(fence).tokens().stream()
         .mapToLong(each -> Math.max(each.token(), each.lastRevision()))
         .max()
-        .orElseThrow();
+        .orElse(Objects.requireNonNull(states.get(fence)).currentToken());
   }
 
   void forget(String fence) {

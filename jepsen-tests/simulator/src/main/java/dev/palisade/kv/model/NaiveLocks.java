@@ -6,11 +6,13 @@ import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.LockShare.Mode;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.lock.Locks;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All places in all locks of {@link NaiveModel}, in the order in which they came. */
@@ -20,6 +22,9 @@ final class NaiveLocks {
 
   /** Whether a lease is nearly over. */
   LongPredicate isNearlyOver = _ -> false;
+
+  /** Whether the etcd lock of a name keeps the native one from being granted. */
+  Predicate<String> hasKeys = _ -> false;
 
   /** How many locks the current command may still grant to those who wait. */
   int grantsLeft;
@@ -37,6 +42,9 @@ final class NaiveLocks {
 
     /** When it got the lock. */
     long sinceHlc;
+
+    /** Above 0 only for the claim of a client of etcd. */
+    int checksLeft;
 
     NaivePlace(long ticket, Command.Acquire acquire) {
       this.ticket = ticket;
@@ -97,12 +105,31 @@ final class NaiveLocks {
         false);
   }
 
+  /** What a client that does not get the lock is told. */
+  FenceState obstacleOf(String lock) {
+    FenceState fence = fences.states.get(lock);
+    boolean isWantedByEtcd =
+        hasKeys.test(lock) || waiters(lock).stream().anyMatch(each -> each.checksLeft > 0);
+    return fence == null || (withLiveHolder(fence).released() && isWantedByEtcd)
+        ? new FenceState(lock, FenceKind.MINTED, 0, Locks.ETCD_HOLDER, 0, false)
+        : withLiveHolder(fence);
+  }
+
+  /** Ends the claims that nobody has renewed. */
+  void checkClaims() {
+    places.removeIf(each -> each.checksLeft == 1);
+    places.forEach(each -> each.checksLeft = Math.max(0, each.checksLeft - 1));
+  }
+
   void removeHolder(Guard guard) {
     places.removeIf(each -> isIn(each, guard.fence()) && each.token == guard.token());
   }
 
   /** Whether a request could hold its lock together with the current holders. */
   boolean fits(Command.Acquire acquire) {
+    if (hasKeys.test(acquire.lock())) {
+      return false;
+    }
     List<NaivePlace> holders = holders(acquire.lock());
     if (holders.isEmpty()) {
       return !fences.isLive(acquire.lock());
@@ -124,7 +151,7 @@ final class NaiveLocks {
   /** The first in the queue gets the lock, and then the next, as long as they fit. */
   void passOn(String lock, Revisions revisions) {
     for (NaivePlace first : candidates(lock)) {
-      if (!fits(first.acquire) || grantsLeft == 0) {
+      if (first.checksLeft > 0 || !fits(first.acquire) || grantsLeft == 0) {
         return;
       }
       grantsLeft--;

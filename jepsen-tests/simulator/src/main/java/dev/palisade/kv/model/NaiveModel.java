@@ -45,6 +45,7 @@ public final class NaiveModel {
   private final NaiveFences fences;
   private final NaiveOwnership ownership;
   private final NaiveGrants grants;
+  private final NaiveQueues queues;
   private final TreeMap<Long, NaiveSession> sessions = new TreeMap<>();
 
   /** The limit of each prefix in bytes. */
@@ -78,6 +79,7 @@ public final class NaiveModel {
   public NaiveModel(Bounds bounds) {
     this.bounds = bounds;
     fences = new NaiveFences(bounds.fences());
+    queues = new NaiveQueues(keys, fences);
     ownership =
         new NaiveOwnership(
             bounds.leases(),
@@ -189,6 +191,7 @@ public final class NaiveModel {
   public void continueAt(int level) {
     featureLevel = level;
     ownership.picksByTime = level >= FeatureLevel.ONE_TRANSACTION;
+    queues.excludes = level >= FeatureLevel.SAFE_DEFAULTS;
     ownership.hasSpares = level >= FeatureLevel.SPARE_LEASES;
     fences.drains = level >= FeatureLevel.DRAINING;
     fences.isStrict = level >= FeatureLevel.SAFE_DEFAULTS;
@@ -262,11 +265,13 @@ public final class NaiveModel {
   private Outcome run(EntryId id, Command command) {
     long before = revision();
     fences.locks.grantsLeft = bounds.handovers();
+    queues.begin();
     Outcome outcome = execute(id, command);
     fences.past.endAllBut(fences::hasNotEnded, before, hlc);
     if (outcome instanceof Fenced refusal) {
       fences.past.refused(refusal, hlc);
     }
+    queues.finish(ownership.revisions());
     return outcome;
   }
 
@@ -348,12 +353,14 @@ public final class NaiveModel {
     StepResult.Chosen result = txn.run(hlc);
     requireRoom(before + 1);
     try {
+      queues.admit(txn.attached, txn.fenceSteps(), index);
       check(txn.fenceSteps());
     } catch (NaiveFences.RefusedException refused) {
       keys.undo(before + 1);
       throw refused;
     }
     long written = keys.hasChangedAt(before + 1) ? nextRevision() : before;
+    queues.entered(txn.attached);
     fences.raiseMarks(txn.carried, hlc);
     var unused = grants.noteRefusals(txn.ended);
     List<StepResult> ofFences = new ArrayList<>();

@@ -11,7 +11,6 @@ import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.lease.LeaseView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -98,6 +97,9 @@ final class NaiveOwnership {
                     lease.id(), lease.ttlMillis(), left, lease.renewals(), entryTerm, 0, 0));
             count++;
           }
+        }
+        if (remaining.isEmpty()) {
+          fences.locks.checkClaims();
         }
         passAllOn();
         yield new Outcome.LeasesCheckpointed(count);
@@ -251,9 +253,9 @@ final class NaiveOwnership {
     fences.requireRoomAtOnce(lock);
     refuseIf(before != null && before.kind() == FenceKind.EXTERNAL);
     boolean isFree = fences.locks.candidates(lock).isEmpty() && fences.locks.fits(acquire);
-    if (acquire.onlyIfFree() && !isFree && before != null) {
+    if (acquire.onlyIfFree() && !isFree) {
       throw new NaiveFences.RefusedException(
-          new Fenced(Reason.HELD, 0, fences.locks.withLiveHolder(before)));
+          new Fenced(Reason.HELD, 0, fences.locks.obstacleOf(lock)));
     }
     refuseIf(before != null && before.parent() != null && fences.isLive(lock));
     fences.makeRoom(lock);
@@ -267,10 +269,13 @@ final class NaiveOwnership {
     fences.locks.all().add(place);
     if (isFree) {
       fences.locks.grant(place, revisions);
+    } else if (!fences.states.containsKey(lock)) {
+      fences.states.put(
+          lock,
+          new FenceState(lock, FenceKind.MINTED, revisions.next(), "", revisions.hlc(), true));
     }
     List<NaiveLocks.NaivePlace> waiters = fences.locks.waiters(lock);
-    FenceState after = Objects.requireNonNull(fences.states.get(lock));
     return new Outcome.Acquired(
-        index, place.token, waiters.indexOf(place) + 1, fences.locks.withLiveHolder(after));
+        index, place.token, waiters.indexOf(place) + 1, fences.locks.obstacleOf(lock));
   }
 }

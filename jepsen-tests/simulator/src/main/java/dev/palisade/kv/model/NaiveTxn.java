@@ -41,6 +41,9 @@ final class NaiveTxn {
   /** The tokens on the path that are not live. */
   final List<Guard> ended = new ArrayList<>();
 
+  /** The keys that its puts have attached to a lease that they did not have. */
+  final List<KeyValue> attached = new ArrayList<>();
+
   private final Node root;
   private boolean hasChanged;
 
@@ -276,6 +279,9 @@ final class NaiveTxn {
         long lease = put.lease() != null ? put.lease() : requireNonNull(old).lease();
         keys.put(put.key(), value, lease, before + 1, hlc);
         hasChanged = true;
+        if (old == null || old.lease() != lease) {
+          attached.add(requireNonNull(keys.get(put.key(), revision())));
+        }
         yield new StepResult.Put(put.returnPrevious() ? old : null, revision());
       }
       case Step.Delete(var range, var returnPrevious) -> {

@@ -5,6 +5,7 @@ import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.oracle.KeyHistory;
+import dev.palisade.sim.oracle.OneNameOracle;
 import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
@@ -24,7 +25,7 @@ public final class Workload {
   static final List<String> FENCES = List.of("f", "g");
 
   /** Each is used as a lock and as an election. Its lock key is its name without the slash. */
-  static final List<String> QUEUES = List.of("mutex", "chief/");
+  static final List<String> QUEUES = List.of(OneNameOracle.LOCK, "chief/");
 
   /** A lock of one key, as Python's client makes it. */
   static final String KEY_LOCK = "job";
@@ -73,6 +74,9 @@ public final class Workload {
     }
     new ElectionObserver(new EtcdClient(this, USERS.getFirst())).begin();
     new NativeUser(this, USERS.getFirst()).begin();
+    if (Rng.of(world.seed(), "native contenders").chance(0.4)) {
+      USERS.subList(0, 3).forEach(user -> new NativeContender(this, user).begin());
+    }
   }
 
   /** No fault happens from now on, so a node has no excuse for what it leaves undone. */

@@ -33,6 +33,7 @@ public final class KeyHistory {
   private final OwnershipOracle ownership = new OwnershipOracle();
   private final AtomicCalls calls = new AtomicCalls(ownership);
   private final HeldLocks locks = new HeldLocks(this);
+  private final OneNameOracle oneName = new OneNameOracle();
   private final LeaseOracle leases;
   private @Nullable Outcomes model;
   private KeyState newest;
@@ -94,6 +95,7 @@ public final class KeyHistory {
     ownership.applied(transition);
     calls.applied(transition);
     locks.check();
+    oneName.applied(transition, machine.ownership());
     if (transition.command() instanceof Command.ExpireLeases) {
       leases.expired(transition.endedLeases());
     }

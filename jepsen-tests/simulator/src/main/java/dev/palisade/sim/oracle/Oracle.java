@@ -29,6 +29,8 @@ public enum Oracle {
   ONE_STEP("all effects of a call are those of one entry"),
   LOCK_KEPT(
       "a client of etcd keeps its place, and the lock that it was given, until it unlocks or its lease ends"),
+  ONE_NAME(
+      "a native lock and the etcd lock of its name exclude each other, tokens rise across both, and neither starves"),
   KEEP_ALIVES("renewals are answered in order, and say that a lease is gone only if it is"),
   EXACTLY_ONCE("a command takes effect at most once, and its repeats get the first answer"),
   CERTAIN_REFUSAL("a command that a client saw refused is never applied"),

@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.Run;
+import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.KeyValue;
+import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.harness.net.Programs;
 import dev.palisade.kv.edge.wire.WireErrors;
@@ -29,6 +31,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,6 +106,28 @@ class FencedWorkersIT {
   private void assertFenced(Language language) throws Exception {
     pausedHolder(project(language));
     secondTurn(project(language));
+    turnBetweenNativeHolders(project(language));
+  }
+
+  private void turnBetweenNativeHolders(Project project) throws Exception {
+    AcquireOptions natively = AcquireOptions.ttl(Duration.ofSeconds(LONG_TTL));
+    Worker worker = worker(project, store.etcdEndpoints());
+    LockHandle first = client.locks().acquire("both", natively);
+    assertThat(worker.ask("a lock both %d 5".formatted(LONG_TTL))).contains("native lock 'both'");
+    await().atMost(PATIENCE).until(() -> client.locks().queue("both").waiting() == 0);
+    worker.send("b lock both %d 100".formatted(LONG_TTL));
+    await().atMost(PATIENCE).until(() -> client.locks().queue("both").waiting() == 1);
+    CompletableFuture<LockHandle> third = client.locks().acquireAsync("both", natively);
+    await().atMost(PATIENCE).until(() -> client.locks().queue("both").waiting() == 2);
+
+    first.close();
+    long second = worker.token();
+    assertThat(third).isNotDone();
+    worker.does("b release");
+
+    try (LockHandle last = third.join()) {
+      assertThat(second).isStrictlyBetween(first.token().token(), last.token().token());
+    }
   }
 
   @Tag("slow")

@@ -87,7 +87,7 @@ public final class LockCommand implements Callable<Integer> {
       names = "--etcd",
       description =
           "Take the lock that 'etcdctl lock' and the files for Python, Go and Node take. It and the"
-              + " native lock of that name do not exclude each other.")
+              + " native lock of that name exclude each other.")
   private boolean etcd;
 
   @Option(

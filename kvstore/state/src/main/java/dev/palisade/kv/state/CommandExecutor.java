@@ -38,6 +38,7 @@ import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.legacy.FlatTransaction;
 import dev.palisade.kv.state.legacy.OldestKey;
+import dev.palisade.kv.state.lock.EtcdTurns;
 import dev.palisade.kv.state.lock.FenceRoom;
 import dev.palisade.kv.state.lock.LockCommands;
 import dev.palisade.kv.state.lock.Ownership;
@@ -56,8 +57,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes commands. It checks a command completely before changing anything, or undoes the
- * changes: a refusal leaves no trace except the answer that the session keeps and, if a token was
- * refused, the entry in the history of its fence. Not thread-safe.
+ * changes: a refusal leaves no trace except the answer that the session keeps, the entry of a
+ * refused token in the history of its fence, and a claim of {@link EtcdTurns}. Not thread-safe.
  *
  * <p>E1: the revision rises by one with a command that changes a key, a fence or a protection, and
  * with no other; and by one more for each lock that the command passes on, and each further change
@@ -78,6 +79,7 @@ final class CommandExecutor {
   private final Revisions revisions;
   private final LeaseCommands leaseCommands;
   private final LockCommands lockCommands;
+  private final EtcdTurns etcdTurns;
   private final FenceCommands fenceCommands;
   private final QuotaCommands quotaCommands;
   private final FenceRoom fenceRoom;
@@ -117,6 +119,8 @@ final class CommandExecutor {
         new LockCommands(fences, fenceRoom, ownership.leases(), ownership.locks(), revisions);
     fenceCommands =
         new FenceCommands(fences, fenceRoom, protections, lockCommands, revisions, membership);
+    etcdTurns = new EtcdTurns(fences, ownership.locks(), lockCommands);
+    leased.queues().listen(etcdTurns);
     fenceSteps = new FenceSteps(fenceCommands, lockCommands, revisions);
     liveTokens = new LiveTokens(token -> fences.check(token) == null, lockCommands::liveToken);
     quotaCommands = new QuotaCommands(keyspace);
@@ -222,6 +226,7 @@ final class CommandExecutor {
         "E1: a refused command makes no revision: %d after %d",
         before + made,
         before);
+    etcdTurns.finish();
     return outcome instanceof Outcome.NoRoom(var message) && !membership.drains()
         ? new Outcome.Invalid(message)
         : outcome;
@@ -350,6 +355,9 @@ final class CommandExecutor {
             membership.featureLevel());
     Refused refusal = txn.runKeySteps(new KeyWrites(keyspace, protections, leased, reader, proofs));
     refusal = refusal != null ? refusal : keyspace.overQuota();
+    if (refusal == null) {
+      refusal = etcdTurns.admit(keyspace.attached(), path.fenceSteps(), newId());
+    }
     if (refusal == null && !path.fenceSteps().isEmpty()) {
       refusal = fenceSteps.admit(path.fenceSteps(), newId());
     }

@@ -71,7 +71,8 @@ final class LeaseCommands {
       case Command.RenewLeases(var ids) -> renew(ids, entryTerm);
       case Command.CheckpointLeases(var term, var remaining) ->
           new Outcome.LeasesCheckpointed(
-              checkpoint(term == entryTerm ? remaining : List.of(), entryTerm));
+              checkpoint(
+                  term == entryTerm ? remaining : List.of(), entryTerm, remaining.isEmpty()));
       case Command.ExpireLeases(var term, var expiring) ->
           new Outcome.LeasesExpired(term == entryTerm ? expire(expiring, batch) : 0);
       case Command.RevokeLease(var lease, var guards) -> revoke(lease, guards, batch);
@@ -180,9 +181,12 @@ final class LeaseCommands {
     return new Outcome.LeasesRenewed(ended);
   }
 
-  private int checkpoint(List<Command.Remaining> remaining, long term) {
+  private int checkpoint(List<Command.Remaining> remaining, long term, boolean checksClaims) {
     int count = 0;
     TreeSet<String> awaited = queues.locks.toPassOn();
+    if (checksClaims) {
+      awaited.addAll(queues.commands.checkClaims());
+    }
     for (Command.Remaining each : remaining) {
       Lease lease = leases.find(each.lease());
       if (lease != null && lease.renewals == each.renewals()) {

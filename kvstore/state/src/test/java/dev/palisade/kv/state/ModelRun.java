@@ -130,6 +130,9 @@ public final class ModelRun {
                       : wholeRequests.command(id.index()))
               .by(request.caller());
     }
+    if (level >= FeatureLevel.SAFE_DEFAULTS - 1 && random.nextInt(3) == 0) {
+      request = new Request(request.once(), requests.contest()).by(request.caller());
+    }
     Entry entry =
         new Entry(id, EntryKind.COMMAND, clock, RequestCodec.encode(request).asReadOnlyBuffer());
     append(entry, request, Descriptions.of(model.apply(id, clock, request)));

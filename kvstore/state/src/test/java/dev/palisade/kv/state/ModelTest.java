@@ -36,6 +36,7 @@ class ModelTest {
               "Impossible LEASE_EXISTS",
               "RevisionCompacted",
               "NotHolder",
+              "LockedNatively",
               "Compacted",
               "Granted",
               "Released",

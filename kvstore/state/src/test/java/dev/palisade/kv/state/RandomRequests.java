@@ -103,6 +103,31 @@ public final class RandomRequests {
     return new Request.Once(id, sequence, acknowledged);
   }
 
+  /** A command of the contest between a native lock and the etcd lock of its name. */
+  Command contest() {
+    String lock = pick(LOCKS);
+    long lease = lease();
+    byte[] key = bytes(lock + "/" + Long.toString(lease, random.nextInt(8) == 0 ? 10 : 16));
+    Step put = new Step.Put(key, value(), random.nextInt(8) == 0 ? lease() : lease, false);
+    Step delete = new Step.Delete(new KeyRange(bytes(lock + "/"), bytes(lock + "0")), false);
+    Step take = new Step.TakeFence(lock, "", random.nextBoolean() ? 0 : lease);
+    List<Step> steps =
+        switch (random.nextInt(12)) {
+          case 0, 1 -> List.of(delete);
+          case 2 -> List.of(put, take);
+          case 3 -> List.of(put, delete);
+          default -> List.of(put);
+        };
+    return switch (random.nextInt(12)) {
+      case 0, 1 -> new Command.CheckpointLeases(1, List.of());
+      case 2 -> leaseCommand();
+      case 3 -> new Command.Release(guard(lock));
+      case 4, 5, 6 -> lockCommand();
+      default ->
+          new Command.Txn(new Step.Choice(List.of(), steps, List.of()), List.of(), Dialect.PAGED);
+    };
+  }
+
   private Command command() {
     if (random.nextInt(4) == 0) {
       return random.nextInt(3) == 0 ? leaseCommand() : lockCommand();

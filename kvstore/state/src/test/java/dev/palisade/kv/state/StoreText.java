@@ -65,6 +65,7 @@ final class StoreText {
       case Outcome.Impossible(_, var message) -> "refused: " + message;
       case Outcome.NotHolder notHolder ->
           "refused: not the holder of lock " + text(notHolder.lock().key());
+      case Outcome.LockedNatively locked -> "refused: it is the turn of lock " + locked.lock();
       case Outcome.Invalid(var message) -> "refused: " + message;
       case Outcome.RevisionCompacted(var compacted) ->
           "refused: compacted; the oldest revision to read is " + compacted;

@@ -56,6 +56,9 @@ final class LeaseClock {
   /** After a full entry, this leaves time for other writes: at most 51,200 leases end a second. */
   private static final long PAUSE_NANOS = 20_000_000;
 
+  /** Between two checks of the claims in locks. */
+  private static final long CLAIM_CHECK_NANOS = 1_000_000_000;
+
   /** When nothing is planned; a new lease changes this. */
   private static final long IDLE_NANOS = 3_600_000_000_000L;
 
@@ -122,14 +125,20 @@ final class LeaseClock {
   private volatile long term;
   private volatile long nextNanos;
 
-  /**
-   * Whether {@link #decide} has something to do. Any thread.
-   *
-   * @param hasLocksToPassOn see {@link Ownership#hasLocksToPassOn}
-   */
-  boolean isDue(long leadingTerm, long nowNanos, boolean hasLocksToPassOn) {
+  /** When the claims in locks get their next check, if there are any. */
+  private volatile long claimCheckNanos;
+
+  /** Whether {@link #decide} has something to do. Any thread. */
+  boolean isDue(long leadingTerm, long nowNanos, Ownership state) {
     return leadingTerm > term
-        || (onTheirWay.get() == 0 && (hasLocksToPassOn || nowNanos - nextNanos >= 0));
+        || (onTheirWay.get() == 0
+            && (state.hasLocksToPassOn()
+                || checksClaims(state, nowNanos)
+                || nowNanos - nextNanos >= 0));
+  }
+
+  private boolean checksClaims(Ownership state, long nowNanos) {
+    return state.hasClaims() && nowNanos - claimCheckNanos >= 0;
   }
 
   /** One of the entries that {@link #decide} returned was applied, or never will be. Any thread. */
@@ -140,7 +149,7 @@ final class LeaseClock {
   /** A lease was granted in this term: its time begins now. */
   void granted(Ownership state, long leadingTerm, long nowNanos) {
     if (leadingTerm > term) {
-      begin(leadingTerm);
+      begin(leadingTerm, nowNanos);
     }
     learn(state, nowNanos);
     planNext(nowNanos);
@@ -209,7 +218,7 @@ final class LeaseClock {
    */
   List<Command> decide(Ownership state, long leadingTerm, long nowNanos) {
     if (leadingTerm > term) {
-      begin(leadingTerm);
+      begin(leadingTerm, nowNanos);
     }
     if (leadingTerm < term || onTheirWay.get() > 0) {
       return List.of();
@@ -258,26 +267,35 @@ final class LeaseClock {
     }
     decidedNanos = nowNanos;
     planNext(nowNanos);
-    return commands(expiring, remaining, state.hasLocksToPassOn());
+    boolean checks = checksClaims(state, nowNanos);
+    if (checks) {
+      claimCheckNanos = nowNanos + CLAIM_CHECK_NANOS;
+    }
+    return commands(
+        expiring, remaining, checks || (state.hasLocksToPassOn() && remaining.isEmpty()));
   }
 
   private List<Command> commands(
-      List<Command.Expiring> expiring, List<Command.Remaining> remaining, boolean passesOn) {
+      List<Command.Expiring> expiring, List<Command.Remaining> remaining, boolean addsEmpty) {
     List<Command> commands = new ArrayList<>(2);
     if (!expiring.isEmpty()) {
       expiring.sort(Comparator.comparing(Command.Expiring::lease, Long::compareUnsigned));
       commands.add(new Command.ExpireLeases(term, expiring));
     }
-    if (!remaining.isEmpty() || passesOn) {
+    if (!remaining.isEmpty()) {
       remaining.sort(Comparator.comparing(Command.Remaining::lease, Long::compareUnsigned));
       commands.add(new Command.CheckpointLeases(term, remaining));
+    }
+    if (addsEmpty) {
+      commands.add(new Command.CheckpointLeases(term, List.of()));
     }
     onTheirWay.addAndGet(commands.size());
     return commands;
   }
 
   /** This node leads in another term: every lease has its time again. */
-  private void begin(long leadingTerm) {
+  private void begin(long leadingTerm, long nowNanos) {
+    claimCheckNanos = nowNanos + CLAIM_CHECK_NANOS;
     timers.clear();
     queue.clear();
     decided.clear();

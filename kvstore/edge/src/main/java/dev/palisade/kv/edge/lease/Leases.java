@@ -75,8 +75,7 @@ public final class Leases {
   public boolean isDue(long leadingTerm, long nowNanos) {
     Ownership ownership = state.get().ownership();
     return !ownership.hasNoLeases()
-        && (unanswered.hasFailed()
-            || clock.isDue(leadingTerm, nowNanos, ownership.hasLocksToPassOn()));
+        && (unanswered.hasFailed() || clock.isDue(leadingTerm, nowNanos, ownership));
   }
 
   /**

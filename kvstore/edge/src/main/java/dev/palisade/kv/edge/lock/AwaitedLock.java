@@ -54,7 +54,7 @@ public final class AwaitedLock extends LockWaiter {
     if (place != null) {
       response.setToken(place.token()).setPosition(state.positionOf(lock(), ticket()));
     }
-    FenceState fence = state.fence(lock());
+    FenceState fence = state.obstacleOf(lock());
     if (fence != null) {
       response.setState(WireValues.fence(fence));
     }

@@ -72,6 +72,7 @@ public final class WireErrors {
                       .setFence(fence))
               .build();
       case Outcome.NotHolder notHolder -> notHolder(notHolder);
+      case Outcome.LockedNatively locked -> lockedNatively(locked);
       case Outcome.OverQuota over -> overQuota(over);
       case Outcome.Denied(var reason, var message) ->
           refused(
@@ -140,6 +141,22 @@ public final class WireErrors {
                 .setKey(WireValues.bytes(refusal.key()))
                 .setPrefix(WireValues.bytes(refusal.prefix()))
                 .setLockKey(WireValues.bytes(refusal.lock().key())))
+        .build();
+  }
+
+  /** It names no holder, because the caller may have no right to that lock. */
+  private static Error lockedNatively(Outcome.LockedNatively refusal) {
+    FenceState state =
+        new FenceState(
+            refusal.lock(), Outcome.FenceKind.MINTED, 0, "a client of the native lock", 0, false);
+    return refused(
+            ErrorCode.FENCED,
+            "the native lock '%s' is held or awaited, and key %s would take the same lock, because it ends with the id of its lease; try again within a second to keep your turn, or, if the key is no lock but an entry of a registry, rename the native lock"
+                .formatted(refusal.lock(), Keys.show(refusal.key())))
+        .setFenced(
+            FencedDetail.newBuilder()
+                .setReason(FencedDetail.Reason.HELD)
+                .setState(WireValues.fence(state)))
         .build();
   }
 
@@ -312,8 +329,10 @@ public final class WireErrors {
               "token %d of fence '%s' was released"
                   .formatted(fenced.presentedToken(), state.fence());
           case HELD ->
-              "fence '%s' is held: the current token is %d%s"
-                  .formatted(state.fence(), state.currentToken(), heldBy(state));
+              state.currentToken() == 0
+                  ? "lock '%s' is held by %s".formatted(state.fence(), state.holder())
+                  : "fence '%s' is held: the current token is %d%s"
+                      .formatted(state.fence(), state.currentToken(), heldBy(state));
           case NO_SUCH_FENCE -> "there is no fence '%s'".formatted(state.fence());
           case PARENT_ENDED ->
               "token %d of fence '%s' ended with its parent%s"

@@ -94,6 +94,24 @@ class LeaseTimingTest {
   }
 
   @Test
+  void aClaimThatNobodyRenewsEndsAtTheThirdCheckAndThenTheChecksStop() {
+    machine.apply(List.of(TestMachine.membership(++lastIndex, 1, FeatureLevel.SAFE_DEFAULTS)));
+    grant(60_000);
+    long lease = state.leasesAfter(0, 1).getFirst().id();
+    apply(new Command.Acquire("job", lease, "", LockShare.EXCLUSIVE, false));
+    byte[] key = TestMachine.bytes("job/" + Long.toHexString(lease));
+    apply(new Command.Put(key, new byte[0], List.of(), false, lease));
+    long before = lastIndex;
+
+    passTo(2_999);
+    assertThat(state.hasClaims()).isTrue();
+    passTo(3_000);
+    assertThat(state.hasClaims()).isFalse();
+    passTo(20_000);
+    assertThat(lastIndex - before).isEqualTo(3);
+  }
+
+  @Test
   void aRenewalGivesALeaseItsFullTimeFromThatMoment() {
     long lease = grant(9_000);
     passTo(3_000);
@@ -142,7 +160,7 @@ class LeaseTimingTest {
 
     assertThat(clock.renew(view(lease), nanos())).isFalse();
     assertThat(clock.remainingMillis(view(lease), nanos())).isZero();
-    assertThat(clock.isDue(term, nanos(), true)).isFalse();
+    assertThat(clock.isDue(term, nanos(), state)).isFalse();
     assertThat(clock.decide(state, term, nanos())).isEmpty();
 
     clock.ended(); // It never reached the log.
@@ -328,7 +346,7 @@ class LeaseTimingTest {
   private void passTo(long millis) {
     while (nowMillis < millis) {
       nowMillis++;
-      if (clock.isDue(term, nanos(), state.hasLocksToPassOn())) {
+      if (clock.isDue(term, nanos(), state)) {
         rounds++;
         for (Command command : clock.decide(state, term, nanos())) {
           describe(command).forEach(text -> written.add(nowMillis + ": " + text));

@@ -7,6 +7,7 @@ import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.FencedDetail;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.WatchEvent;
@@ -157,6 +158,7 @@ final class WaitingCall<R> {
     return switch (error.getCode()) {
       case NOT_LEADER, NO_QUORUM, DEADLINE, SESSION_EXPIRED -> true;
       case OVERLOADED -> !WireErrors.isOutOfSpace(error) && !error.getOverloaded().getFinal();
+      case FENCED -> error.getFenced().getReason() == FencedDetail.Reason.HELD; // A native lock.
       case NODE_FAILED -> false;
       default -> error.getOutcome() == Error.Outcome.UNKNOWN;
     };

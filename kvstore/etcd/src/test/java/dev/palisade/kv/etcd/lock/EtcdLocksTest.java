@@ -26,6 +26,7 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.ResignRequest;
 import dev.palisade.proto.etcd.UnlockRequest;
+import dev.palisade.proto.kv.Operation;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -57,6 +58,47 @@ class EtcdLocksTest {
 
     long revoked = revoke(0x1f);
     assertThat(third.next().getHeader().getRevision()).isEqualTo(revoked);
+  }
+
+  @Test
+  void aCallWaitsForTheNativeLockAndKeepsItsTurn() {
+    acquireNatively("both", grant(0x71));
+    var locking = lock("both", grant(0x72));
+    node.pass(5_000);
+    acquireNatively("both", grant(0x73));
+    var campaigning = campaign("both", grant(0x74), "d");
+    node.pass(1_000);
+    assertThat(keysOf("both")).isEmpty();
+
+    revoke(0x71);
+    assertThat(locking.next().getKey().toStringUtf8()).isEqualTo("both/72");
+    unlock("both/72");
+    node.pass(1_000);
+    assertThat(keysOf("both")).isEmpty();
+    revoke(0x73);
+
+    assertThat(campaigning.next().getLeader().getLease()).isEqualTo(0x74);
+  }
+
+  @Test
+  void anEntryOfARegistryIsToldWhichNativeLockIsInItsWay() {
+    acquireNatively("services/api", grant(0x81));
+    PutRequest entry =
+        PutRequest.newBuilder()
+            .setKey(copyFromUtf8("services/api/82"))
+            .setLease(grant(0x82))
+            .build();
+
+    assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).put(entry))
+        .hasMessageStartingWith(
+            "FAILED_PRECONDITION: palisade: fenced: the native lock 'services/api' ")
+        .hasMessageContaining("registry");
+  }
+
+  private void acquireNatively(String name, long lease) {
+    Operation.Builder acquire = Operation.newBuilder();
+    acquire.getAcquireBuilder().setLock(name).setLease(lease);
+    assertThat(node.run(acquire).hasAcquire()).isTrue();
   }
 
   @Test

@@ -62,6 +62,7 @@ public final class OutcomeCodec {
   private static final int NOT_HOLDER = 72;
   private static final int PAGED_TXN_DONE = 80;
   private static final int SPARE_ACQUIRED = 81;
+  private static final int LOCKED_NATIVELY = 95;
 
   private OutcomeCodec() {}
 
@@ -167,6 +168,11 @@ public final class OutcomeCodec {
         writer.number8(Codes.of(reason));
         writer.text(message);
       }
+      case Outcome.LockedNatively(var key, var lock) -> {
+        writer.number8(LOCKED_NATIVELY);
+        writer.bytes(key);
+        writer.text(lock);
+      }
       case Outcome.OverQuota over -> write(writer, over);
       case Outcome.Denied(var reason, var message) -> {
         writer.number8(DENIED);
@@ -219,6 +225,7 @@ public final class OutcomeCodec {
       case UNGUARDED -> new Outcome.Unguarded(reader.bytes(), reader.bytes(), reader.text());
       case NOT_HOLDER ->
           new Outcome.NotHolder(reader.bytes(), reader.bytes(), new LockKeys(reader.bytes()));
+      case LOCKED_NATIVELY -> new Outcome.LockedNatively(reader.bytes(), reader.text());
       case IMPOSSIBLE -> new Outcome.Impossible(Codes.reasonOfImpossible(reader), reader.text());
       case INVALID -> new Outcome.Invalid(reader.text());
       case TOO_OLD -> new Outcome.RevisionCompacted(reader.varint());

@@ -198,7 +198,8 @@ public sealed interface Command {
 
   /**
    * Records the remaining time of leases that were not renewed for a while, so that repeated
-   * elections do not keep them forever. It has no effect in another term.
+   * elections do not keep them forever. It has no effect on leases in another term. One without
+   * leases is a check of the claims in locks.
    *
    * @param leases by id, ascending as unsigned numbers
    */

@@ -131,6 +131,12 @@ public sealed interface Outcome {
   record NotHolder(byte[] key, byte[] prefix, LockKeys lock) implements Refused {}
 
   /**
+   * A key cannot enter the queue of an etcd lock yet, because it is the turn of the native lock of
+   * that name. Its lease has a claim on a later turn, as long as its client tries again.
+   */
+  record LockedNatively(byte[] key, String lock) implements Refused {}
+
+  /**
    * The command would exceed the quota of a prefix.
    *
    * @param usedBytes before the command

@@ -324,6 +324,11 @@ public final class Fences {
     histories.set(fence, past.minted(new FenceHistory.Tenure(token, holder, parent, hlc, 0, 0)));
   }
 
+  /** Creates a fence without a live token, for a lock that is awaited before its first grant. */
+  public void createFree(String fence, long revision, long hlc) {
+    set(new FenceState(fence, FenceKind.MINTED, revision, "", hlc, true));
+  }
+
   /** Releases the current token. Keeps F2. */
   void release(String fence) {
     FenceState state = table.find(fence);

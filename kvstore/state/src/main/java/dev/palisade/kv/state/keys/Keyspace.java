@@ -323,6 +323,20 @@ public final class Keyspace {
     return nextSub > 0;
   }
 
+  /** The changes of the current command that attach a key to a lease that it did not have. */
+  public List<Version> attached() {
+    List<Version> attached = null; // Most writes have none, and allocate nothing here.
+    for (int i = 0; i < changes.size(); i++) {
+      Version before = superseded.get(i);
+      long lease = changes.get(i).lease();
+      if (lease != 0 && (before == null || before.lease() != lease)) {
+        attached = attached == null ? new ArrayList<>() : attached;
+        attached.add(changes.get(i));
+      }
+    }
+    return attached == null ? List.of() : attached;
+  }
+
   /** The quota that the current command would exceed; null if it fits all. */
   public Outcome.@Nullable OverQuota overQuota() {
     return quotas.refusalOf(changes, superseded, freed);

@@ -30,11 +30,17 @@ public final class LeasedKeys {
   private final Store store;
   private final StateHash hash;
   private final Leases leases;
+  private final QueueKeys queues = new QueueKeys();
 
   public LeasedKeys(Store store, StateHash hash, Leases leases) {
     this.store = store;
     this.hash = hash;
     this.leases = leases;
+  }
+
+  /** Those of the keys that stand in the queue of an etcd lock. */
+  public QueueKeys queues() {
+    return queues;
   }
 
   /** Why a key cannot be attached to this lease, or null if it can. */
@@ -71,6 +77,7 @@ public final class LeasedKeys {
       hash.add(Layout.LEASED_KEYS, row, NOTHING);
       batch.put(row, NOTHING);
     }
+    queues.moved(key, fromLease, toLease);
   }
 
   /**

@@ -118,10 +118,14 @@ final class Lock {
     }
   }
 
-  /** Replaces a holder with a copy that has another value. */
-  void replace(Place holder) {
-    places.put(holder.ticket(), holder);
-    holders.put(holder.token(), holder);
+  /** Replaces a place with a changed copy. */
+  void replace(Place place) {
+    places.put(place.ticket(), place);
+    if (place.isHeld()) {
+      holders.put(place.token(), place);
+    } else {
+      waiters.set(search(place.ticket()), place);
+    }
   }
 
   /** The index of the waiter with this ticket; negative for none. */

@@ -16,6 +16,8 @@ import dev.palisade.kv.state.store.RowDamage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * grants a limited number of locks to those who wait, because each costs every replica time. A
  * later renewal or checkpoint grants the others, and the leader proposes one soon. Q2: nobody
  * overtakes the first in the queue. For both, a waiter whose lease is nearly over does not count
- * until the lease is renewed: it is probably gone.
+ * until the lease is renewed: it is probably gone. {@link EtcdTurns} says how the etcd lock of the
+ * same name takes part.
  */
 public final class LockCommands {
   private final Fences fences;
@@ -82,11 +85,10 @@ public final class LockCommands {
     FenceState before = fences.find(name);
     Place place = Place.waiting(ticket, acquire);
 
-    if (before != null
-        && acquire.onlyIfFree()
-        && before.kind() == FenceKind.MINTED
+    if (acquire.onlyIfFree()
+        && (before == null || before.kind() == FenceKind.MINTED)
         && !isFree(place)) {
-      return held(before);
+      return new Fenced(Fenced.Reason.HELD, 0, locks.obstacleOf(name, before));
     }
     Outcome.Refused refusal = room.refusalWithoutForgetting(name);
     refusal = refusal != null ? refusal : refusalOf(place, owner, places, before);
@@ -98,10 +100,11 @@ public final class LockCommands {
     String name = acquire.lock();
     Place place = Place.waiting(ticket, acquire);
     boolean isFree = isFree(place);
-    locks.add(place);
-    Objects.requireNonNull(leases.find(acquire.lease())).places().put(ticket, name);
+    add(place);
     if (isFree) {
       grant(place);
+    } else if (locks.isHeldByKeys(name) && fences.find(name) == null) {
+      fences.createFree(name, revisions.next(), revisions.hlc());
     }
     Lock lock = locks.find(name);
     Place now = lock == null ? null : lock.find(ticket);
@@ -110,7 +113,40 @@ public final class LockCommands {
       throw RowDamage.missing("fence '" + name + "'", "its lock is held");
     }
     return new Outcome.Acquired(
-        ticket, now.token(), lock.positionOf(ticket), locks.withLiveHolder(state));
+        ticket, now.token(), lock.positionOf(ticket), locks.obstacleOf(name, state));
+  }
+
+  private void add(Place place) {
+    locks.add(place);
+    Objects.requireNonNull(leases.find(place.lease())).places().put(place.ticket(), place.lock());
+  }
+
+  /** Renews the claim of a lease in a lock that has places, or adds one if there is room. */
+  void claim(String name, long leaseId, long ticket) {
+    Place before = locks.claimOf(name, leaseId);
+    if (before != null) {
+      locks.replace(before, before.withChecksLeft(EtcdTurns.CLAIM_CHECKS));
+      return;
+    }
+    Lease lease = Objects.requireNonNull(leases.find(leaseId));
+    Place claim = Place.claim(ticket, name, leaseId, EtcdTurns.CLAIM_CHECKS);
+    if (refusalOf(claim, lease.owner, lease.placeCount(), null) == null) {
+      add(claim);
+    }
+  }
+
+  /** Counts a check against every claim. Returns the locks to pass on, as claims have ended. */
+  public Set<String> checkClaims() {
+    Set<String> left = new TreeSet<>();
+    for (Place claim : locks.claims()) {
+      if (claim.checksLeft() > 1) {
+        locks.replace(claim, claim.withChecksLeft(claim.checksLeft() - 1));
+      } else {
+        remove(claim);
+        left.add(claim.lock());
+      }
+    }
+    return left;
   }
 
   /** The refusal of a client that wants a fence only if it is free. */
@@ -193,8 +229,12 @@ public final class LockCommands {
   /** Whether a place at the end of the queue could hold its lock now. Keeps Q2. */
   private boolean isFree(Place place) {
     Lock lock = locks.find(place.lock());
-    return (lock == null || lock.waiters().stream().allMatch(this::isProbablyGone))
-        && fits(place, lock);
+    return (lock == null || firstWaiter(lock) == null) && fits(place, lock);
+  }
+
+  /** The first in the queue that is not probably gone. */
+  @Nullable Place firstWaiter(Lock lock) {
+    return lock.waiters().stream().filter(each -> !isProbablyGone(each)).findFirst().orElse(null);
   }
 
   /** Depends only on the log, so that every replica skips the same places. */
@@ -204,6 +244,9 @@ public final class LockCommands {
   }
 
   private boolean fits(Place place, @Nullable Lock lock) {
+    if (place.isClaim() || locks.isHeldByKeys(place.lock())) {
+      return false;
+    }
     // If no holder has a place, a live token comes from a grant without a lease.
     return lock == null || lock.holders().isEmpty()
         ? !fences.hasLiveToken(place.lock())
@@ -262,7 +305,7 @@ public final class LockCommands {
     locks.holderChanged(name);
   }
 
-  private void remove(Place place) {
+  void remove(Place place) {
     Lease lease = leases.find(place.lease());
     if (lease != null) {
       lease.places().remove(place.ticket());

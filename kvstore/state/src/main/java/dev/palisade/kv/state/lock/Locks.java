@@ -6,18 +6,20 @@ import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.Leases;
+import dev.palisade.kv.state.lease.QueueKeys;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,13 @@ import org.jspecify.annotations.Nullable;
  * one ends; each batch writes the changes. Not thread-safe.
  */
 public final class Locks {
+  /** The holder of a lock while it is the turn of etcd's clients. */
+  public static final String ETCD_HOLDER = "a client of etcd, with a key NAME/LEASE";
+
   private final StateHash hash;
   private final Leases leases;
-  private final BooleanSupplier drains;
+  private final QueueKeys queueKeys;
+  private final MembershipRow membership;
   private final Shares bytes;
   private final int mostHandovers;
   private final TreeMap<String, Lock> locks = new TreeMap<>();
@@ -47,11 +53,19 @@ public final class Locks {
   /** For other threads. */
   private volatile boolean hasToPassOn;
 
+  /** The places that are claims, by their lock and their lease. */
+  private final TreeMap<String, TreeMap<Long, Place>> claims = new TreeMap<>();
+
+  /** For other threads. */
+  private volatile boolean hasClaims;
+
   /** Starts without locks. A place counts for the owner of its lease. */
-  Locks(StateHash hash, Bounds bounds, Leases leases, BooleanSupplier drains) {
+  Locks(
+      StateHash hash, Bounds bounds, Leases leases, QueueKeys queueKeys, MembershipRow membership) {
     this.hash = hash;
     this.leases = leases;
-    this.drains = drains;
+    this.queueKeys = queueKeys;
+    this.membership = membership;
     mostHandovers = bounds.handovers();
     bytes = new Shares(bounds.placeBytes());
   }
@@ -143,6 +157,44 @@ public final class Locks {
         fence.fence(), fence.kind(), newest.token(), newest.holder(), newest.sinceHlc(), false);
   }
 
+  /** Whether a native lock and the etcd lock of its name exclude each other. */
+  boolean excludesKeys() {
+    return membership.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+  }
+
+  /** Whether the keys of the etcd lock with this name keep the native one from being granted. */
+  boolean isHeldByKeys(String name) {
+    return excludesKeys() && queueKeys.has(name);
+  }
+
+  /**
+   * What a client that waits for a lock is told about its holder.
+   *
+   * @param fence null if there is none
+   */
+  FenceState obstacleOf(String name, @Nullable FenceState fence) {
+    FenceState holder = fence == null ? null : withLiveHolder(fence);
+    if (holder == null || (holder.released() && (isHeldByKeys(name) || claims.containsKey(name)))) {
+      return new FenceState(name, Outcome.FenceKind.MINTED, 0, ETCD_HOLDER, 0, false);
+    }
+    return holder;
+  }
+
+  @Nullable Place claimOf(String name, long lease) {
+    TreeMap<Long, Place> ofLock = claims.get(name);
+    return ofLock == null ? null : ofLock.get(lease);
+  }
+
+  /** A copy of the claims of all locks. */
+  List<Place> claims() {
+    return claims.values().stream().flatMap(ofLock -> ofLock.values().stream()).toList();
+  }
+
+  /** Any thread. */
+  boolean hasClaims() {
+    return hasClaims;
+  }
+
   public @Nullable Place find(String name, long ticket) {
     Lock lock = locks.get(name);
     return lock == null ? null : lock.find(ticket);
@@ -177,7 +229,7 @@ public final class Locks {
                   + " and values",
               bytes.limit()));
     }
-    return moreBytes > 0 && drains.getAsBoolean() && bytes.isUsedUpBy(owner)
+    return moreBytes > 0 && membership.drains() && bytes.isUsedUpBy(owner)
         ? new Outcome.NoRoom(
             String.format(
                 Locale.ROOT,
@@ -237,7 +289,7 @@ public final class Locks {
     add(first.granted(token, hlc));
   }
 
-  /** Replaces a holder with a copy that has another value. */
+  /** Replaces a place with a changed copy. */
   void replace(Place before, Place now) {
     lockOf(now).replace(now);
     count(before, -1);
@@ -279,6 +331,19 @@ public final class Locks {
     bytes.add(ownerOf(place), sign * place.costBytes());
     held += place.isHeld() ? sign : 0;
     waiting += place.isHeld() ? 0 : sign;
+    if (place.isClaim()) {
+      countClaim(place, sign);
+    }
+  }
+
+  private void countClaim(Place claim, int sign) {
+    TreeMap<Long, Place> ofLock = claims.computeIfAbsent(claim.lock(), _ -> new TreeMap<>());
+    if (sign > 0) {
+      ofLock.put(claim.lease(), claim);
+    } else if (ofLock.remove(claim.lease()) != null && ofLock.isEmpty()) {
+      claims.remove(claim.lock());
+    }
+    hasClaims = !claims.isEmpty();
   }
 
   private void count(Place place, int sign) {

@@ -35,12 +35,13 @@ public final class Ownership {
     this.fences = fences;
     leases = new Leases(hash, bounds.leases(), membership);
     leased = new LeasedKeys(store, hash, leases);
-    locks = new Locks(hash, bounds, leases, membership::drains);
+    locks = new Locks(hash, bounds, leases, leased.queues(), membership);
   }
 
   /** Reads all of them from the store. The fences must be loaded. */
   public void load(Store store) {
     leases.load(store);
+    leased.queues().load(store);
     locks.load(store);
     for (Place holder : locks.allHolders()) {
       FenceState state = fences.find(holder.lock());
@@ -110,6 +111,11 @@ public final class Ownership {
    */
   public boolean hasLocksToPassOn() {
     return locks.hasToPassOn();
+  }
+
+  /** Whether the leader must check the claims of {@link EtcdTurns}. Any thread. */
+  public boolean hasClaims() {
+    return locks.hasClaims();
   }
 
   /** How many fences there are. */
@@ -205,6 +211,12 @@ public final class Ownership {
   public @Nullable FenceState fence(String lock) {
     FenceState state = fences.find(lock);
     return state == null ? null : locks.withLiveHolder(state);
+  }
+
+  /** The same for a client that waits: it names etcd's clients while it is their turn. */
+  public @Nullable FenceState obstacleOf(String lock) {
+    FenceState state = fences.find(lock);
+    return state == null ? null : locks.obstacleOf(lock, state);
   }
 
   /** Whether the token in {@link #fence} is live. */

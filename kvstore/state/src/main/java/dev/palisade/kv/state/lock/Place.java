@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
  * @param sinceHlc when it got the lock; 0 while it waits
  * @param value what the holder proclaimed
  * @param valueRevision the revision at which it did; 0 if it never did
+ * @param checksLeft of a claim, until it ends; 0 for any other place. See {@link EtcdTurns}
  */
 public record Place(
     long ticket,
@@ -30,7 +31,8 @@ public record Place(
     long token,
     long sinceHlc,
     byte[] value,
-    long valueRevision) {
+    long valueRevision,
+    int checksLeft) {
   private static final byte[] NO_VALUE = {};
 
   /** The heap for a place in addition to the bytes of its row. */
@@ -46,7 +48,23 @@ public record Place(
         0,
         0,
         NO_VALUE,
+        0,
         0);
+  }
+
+  static Place claim(long ticket, String lock, long lease, int checksLeft) {
+    String holder = "etcd client with lease " + Long.toString(lease, 16);
+    return new Place(
+        ticket, lock, lease, holder, LockShare.EXCLUSIVE, 0, 0, NO_VALUE, 0, checksLeft);
+  }
+
+  /** Whether it keeps a turn for a key of the etcd lock, and is never granted. */
+  public boolean isClaim() {
+    return checksLeft > 0;
+  }
+
+  Place withChecksLeft(int checks) {
+    return claim(ticket, lock, lease, checks);
   }
 
   /** Whether it holds the lock; otherwise it waits. */
@@ -55,11 +73,11 @@ public record Place(
   }
 
   Place granted(long newToken, long hlc) {
-    return new Place(ticket, lock, lease, holder, share, newToken, hlc, value, valueRevision);
+    return new Place(ticket, lock, lease, holder, share, newToken, hlc, value, valueRevision, 0);
   }
 
   Place proclaimed(byte[] newValue, long atRevision) {
-    return new Place(ticket, lock, lease, holder, share, token, sinceHlc, newValue, atRevision);
+    return new Place(ticket, lock, lease, holder, share, token, sinceHlc, newValue, atRevision, 0);
   }
 
   /** How much it counts towards the limit of all places. */
@@ -81,6 +99,9 @@ public record Place(
     row.number64(sinceHlc);
     row.bytes(value);
     row.varint(valueRevision);
+    if (isClaim()) {
+      row.number8(checksLeft);
+    }
     return row.toBytes();
   }
 
@@ -100,10 +121,12 @@ public record Place(
       LockShare share = LockShare.read(row);
       long token = row.varint();
       long sinceHlc = row.number64();
-      Place place =
-          new Place(ticket, lock, lease, holder, share, token, sinceHlc, row.bytes(), row.varint());
+      byte[] value = row.bytes();
+      long valueRevision = row.varint();
+      int checksLeft = row.atEnd() ? 0 : row.number8();
       row.requireEnd();
-      return place;
+      return new Place(
+          ticket, lock, lease, holder, share, token, sinceHlc, value, valueRevision, checksLeft);
     } catch (MalformedPayloadException malformed) {
       throw RowDamage.malformed("place " + ticket, key, malformed);
     }

@@ -1,0 +1,109 @@
+package dev.palisade.kv.state.lease;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Store;
+import java.util.Arrays;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the keys in the queue of each etcd lock. Such a key is {@code NAME/LEASE}, where LEASE is
+ * the id of the key's own lease; other keys below {@code NAME/} are data. The counts are only in
+ * memory, and are kept at every feature level. Not thread-safe.
+ */
+public final class QueueKeys {
+  /** Of the lowest id in decimal. */
+  private static final int MAX_ID_BYTES = 20;
+
+  /** Hears of the keys while a command commits them, so it may only take notes. */
+  public interface Listener {
+    void entered(String name, long lease);
+
+    /** The last key of this queue has left. */
+    void emptied(String name);
+  }
+
+  private final TreeMap<String, Integer> counts = new TreeMap<>();
+  private @Nullable Listener listener;
+
+  /** The lock in whose queue a key with this lease stands; null if it stands in none. */
+  public static @Nullable String nameOf(byte[] key, long lease) {
+    int slash = key.length - 1;
+    while (slash > 0 && key[slash] != '/' && key.length - slash <= MAX_ID_BYTES) {
+      slash--;
+    }
+    if (lease == 0
+        || slash <= 0
+        || slash > Limits.FENCE_NAME_BYTES
+        || key[slash] != '/'
+        || !isIdOf(lease, key, slash + 1)) {
+      return null;
+    }
+    byte[] bytes = Arrays.copyOf(key, slash);
+    String name = new String(bytes, UTF_8);
+    return Arrays.equals(name.getBytes(UTF_8), bytes) ? name : null;
+  }
+
+  /** Go writes an id in signed hexadecimal, etcdctl pads it with zeros, and Node writes decimal. */
+  private static boolean isIdOf(long lease, byte[] key, int from) {
+    int first = from;
+    while (first < key.length && key[first] == '0') {
+      first++;
+    }
+    String id = new String(key, first, key.length - first, ISO_8859_1);
+    return id.equals(Long.toString(lease, 16))
+        || id.equals(Long.toHexString(lease))
+        || id.equals(Long.toString(lease));
+  }
+
+  /** Counts the keys of the store. */
+  public void load(Store store) {
+    byte[] from = {Layout.LEASED_KEYS};
+    try (Store.Cursor rows =
+        store.scan(from, Layout.endOf(Layout.LEASED_KEYS), Store.Direction.ASCENDING)) {
+      for (; rows.valid(); rows.next()) {
+        byte[] row = rows.key();
+        if (row.length <= 1 + Long.BYTES) {
+          throw RowDamage.contradiction("a row of the leased keys names no key");
+        }
+        String name = nameOf(Layout.restAfterNumber(row), BigEndian.getLong(row, 1));
+        if (name != null) {
+          counts.merge(name, 1, Integer::sum);
+        }
+      }
+    }
+  }
+
+  /** Reports all further changes to this listener. */
+  public void listen(Listener now) {
+    listener = now;
+  }
+
+  /** Whether the queue with this name has a key. */
+  public boolean has(String name) {
+    return counts.containsKey(name);
+  }
+
+  /** A key is now attached to another lease; 0 stands for none. */
+  void moved(byte[] key, long fromLease, long toLease) {
+    String left = fromLease == 0 ? null : nameOf(key, fromLease);
+    if (left != null
+        && counts.computeIfPresent(left, (_, count) -> count == 1 ? null : count - 1) == null
+        && listener != null) {
+      listener.emptied(left);
+    }
+    String entered = toLease == 0 ? null : nameOf(key, toLease);
+    if (entered != null) {
+      counts.merge(entered, 1, Integer::sum);
+      if (listener != null) {
+        listener.entered(entered, toLease);
+      }
+    }
+  }
+}
