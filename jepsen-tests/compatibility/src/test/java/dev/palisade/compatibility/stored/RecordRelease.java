@@ -1,5 +1,6 @@
 package dev.palisade.compatibility.stored;
 
+import dev.palisade.raft.runtime.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -11,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Freezes the stored data of a release: {@code RecordRelease BUILT_CHECKOUT OUTPUT_FOLDER}. It
- * starts {@link Recording} with the jars of that checkout and no others, so that every recorded
- * result is the release's own. It needs only the test classes on its own class path.
+ * starts {@link Recording} with the jars of that checkout, so that every recorded result is the
+ * release's own. Only test classes come from today's build.
  */
 public final class RecordRelease {
   /** RocksDB writes the host name into its tables, and so into backups. */
@@ -52,19 +53,27 @@ public final class RecordRelease {
     } else {
       System.err.println("'unshare' does not work here: the fixtures will contain the host name");
     }
-    Path classes =
-        Path.of(RecordRelease.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    String classPath =
+        String.join(
+            File.pathSeparator,
+            locationOf(RecordRelease.class),
+            built.resolve("lib") + File.separator + "*",
+            locationOf(LoopbackPorts.class));
     command.addAll(
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-cp",
-            classes + File.pathSeparator + built.resolve("lib") + File.separator + "*",
+            classPath,
             RecordRelease.class.getPackageName() + ".Recording",
             checkout.toString(),
             output.toString()));
     System.exit(new ProcessBuilder(command).inheritIO().start().waitFor());
+  }
+
+  private static String locationOf(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
   }
 
   private static boolean canHideHostName() throws InterruptedException {
