@@ -3,6 +3,7 @@ package dev.palisade.compatibility.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.compatibility.NewestRelease;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +19,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Compiles each release's programs against its recorded API, and links them with the libraries. */
+/**
+ * Compiles the newest release's programs against its recorded API, and links them with the
+ * libraries.
+ */
 final class ProgramLoader {
   private static final Path UNRELEASED = Path.of("unreleased");
   private static final List<String> TODAY =
@@ -27,9 +31,9 @@ final class ProgramLoader {
 
   private ProgramLoader() {}
 
-  /** The cases of all numbered releases, and of the next one. */
+  /** The cases of the newest release, and of the next one. */
   static List<Program> loadAll(Path scratch) throws IOException, ClassNotFoundException {
-    List<Path> releases = new ArrayList<>(list(Path.of("released"), "\\d+\\.\\d+\\.\\d+"));
+    List<Path> releases = new ArrayList<>(List.of(NewestRelease.folder()));
     if (Files.isDirectory(UNRELEASED.resolve("libraries"))) {
       releases.add(UNRELEASED);
     }

@@ -1,5 +1,6 @@
 /**
- * Runs programs that were written for the Java libraries of each release with today's libraries.
+ * Runs programs that were written for the Java libraries of the newest release with today's
+ * libraries.
  *
  * <p>The programs are in {@code released/VERSION/libraries}, and never change. Each public static
  * method is a case, which may take a {@link dev.palisade.compatibility.libraries.Node}. Those for

@@ -61,17 +61,6 @@ final class DefaultFacts {
     return Facts.of(facts.lines);
   }
 
-  /** The defaults of all these releases, oldest first. Where they differ, the newer one counts. */
-  static Facts newestOf(List<Facts> releases) {
-    Map<String, String> byName = new HashMap<>();
-    for (Facts release : releases) {
-      release
-          .lines()
-          .forEach(line -> byName.put(line.substring(0, line.indexOf(DEFAULTS_TO)), line));
-    }
-    return Facts.of(byName.values());
-  }
-
   private void addFlags(CommandSpec command) throws Exception {
     for (OptionSpec option : command.options()) {
       if (option.inherited()

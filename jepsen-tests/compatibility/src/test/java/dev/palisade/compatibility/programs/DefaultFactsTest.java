@@ -2,7 +2,6 @@ package dev.palisade.compatibility.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -42,12 +41,6 @@ class DefaultFactsTest {
     assertThat(of(new Before()).breaksIn(of(new After())))
         .containsExactly(
             "lost: run --declared: defaults to 1", "lost: run --initial: defaults to 2");
-  }
-
-  @Test
-  void whereReleasesDifferTheNewerCounts() throws Exception {
-    assertThat(DefaultFacts.newestOf(List.of(of(new Before()), of(new After()))))
-        .isEqualTo(of(new After()));
   }
 
   private static Facts of(Object command) throws Exception {

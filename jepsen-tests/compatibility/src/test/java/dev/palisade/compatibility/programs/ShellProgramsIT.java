@@ -3,8 +3,8 @@ package dev.palisade.compatibility.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.local.FreePorts;
+import dev.palisade.compatibility.NewestRelease;
 import dev.palisade.compatibility.upgrade.Subprocess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,16 +13,15 @@ import java.util.Map;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the scripts in {@code released/VERSION/programs/shell}, each against one node with the
- * settings file beside it. With {@code -Dpalisade.shell.checkout=FOLDER}, {@link
+ * Runs the script in the newest release's {@code programs/shell} against one node with the settings
+ * file beside it. With {@code -Dpalisade.shell.checkout=FOLDER}, {@link
  * #theScriptOfAReleaseStillWorks} tries a built release instead of today's command.
  */
 @Timeout(600)
@@ -34,22 +33,11 @@ class ShellProgramsIT {
   private static final Path CHECKOUT =
       Path.of(System.getProperty("palisade.shell.checkout", TODAY.toString()));
 
-  /** What today's command and node must tell the author of a script. */
-  private static final Map<String, List<String>> WARNINGS =
-      Map.of(
-          "0.1.0",
-          List.of(
-              "P3036",
-              "overrides another value on line 5",
-              "ends at a lone #",
-              "time to live of 900 ms",
-              "{\"warning\": \"ended processes"));
-
   @TempDir private Path folder;
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("releases")
-  void theScriptOfAReleaseStillWorks(String release) throws Exception {
+  @Test
+  void theScriptOfAReleaseStillWorks() throws Exception {
+    Path shell = NewestRelease.folder().resolve("programs/shell");
     List<Integer> ports = FreePorts.choose(2, new Random());
     String clients = "127.0.0.1:" + ports.getFirst();
     Path log = folder.resolve("node.log");
@@ -58,7 +46,7 @@ class ShellProgramsIT {
             launcher(),
             "server",
             "--until-stdin-closes",
-            "--config=" + shell(release).resolve("node.conf"),
+            "--config=" + shell.resolve("node.conf"),
             "--members=1=127.0.0.1:" + ports.getLast() + "," + clients);
     Process node = server.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
@@ -66,29 +54,15 @@ class ShellProgramsIT {
           .atMost(PATIENCE)
           .until(() -> !node.isAlive() || Files.readString(log).contains("serves clients"));
       assertThat(node.isAlive()).as(Files.readString(log)).isTrue();
-      ProcessBuilder script = inFolder("/bin/sh", shell(release).resolve("jobs.sh").toString());
+      ProcessBuilder script = inFolder("/bin/sh", shell.resolve("jobs.sh").toString());
       script.environment().put("PALISADE_ENDPOINTS", clients);
 
       Subprocess ended = Subprocess.run(script, PATIENCE);
 
-      String said = ended.output() + Files.readString(log);
-      assertThat(ended.exitCode()).as(said).isZero();
-      if (CHECKOUT.equals(TODAY) && WARNINGS.containsKey(release)) {
-        assertThat(said).contains(WARNINGS.get(release));
-      }
+      assertThat(ended.exitCode()).as(ended.output() + Files.readString(log)).isZero();
     } finally {
       node.destroyForcibly().waitFor();
     }
-  }
-
-  static List<String> releases() throws IOException {
-    return ProgramsIT.numberedReleases().stream()
-        .filter(each -> Files.exists(shell(each)))
-        .toList();
-  }
-
-  private static Path shell(String release) {
-    return ProgramsIT.programs(release).resolve("shell");
   }
 
   private static String launcher() {

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ final class OpenedCopy implements AutoCloseable {
   /** A login that starts with this names a folder in {@code certs}. */
   static final String CERTIFICATE = "certificate ";
 
+  private static final Pattern MOD_REVISION_OF = Pattern.compile("MOD_REVISION_OF\\((.*?)\\)");
+
   private final Fixture fixture;
   private final Path certificates;
   private final Address address;
@@ -24,6 +28,7 @@ final class OpenedCopy implements AutoCloseable {
   private final RunningNode node;
   private final Wire wire;
   private final @Nullable EtcdAnswers etcd;
+  private long startRevision;
   private long epochRevision = Long.MAX_VALUE;
 
   private OpenedCopy(
@@ -88,12 +93,10 @@ final class OpenedCopy implements AutoCloseable {
 
   private OpenedCopy serving(boolean isRestored) throws Exception {
     try {
-      Message status = node.awaitLeading(wire);
+      node.awaitLeading(wire);
+      startRevision = Wire.number(node.awaitOwnLevel(wire), "revision");
       if (isRestored) {
-        epochRevision = Wire.number(status, "revision");
-      }
-      if (fixture.has(Fixture.ETCD_SCHEMA)) {
-        node.awaitOwnLevel(wire);
+        epochRevision = startRevision;
       }
       if (etcd != null) {
         node.await("to open the etcd port", etcd::isOpen);
@@ -109,6 +112,21 @@ final class OpenedCopy implements AutoCloseable {
     return address;
   }
 
+  /** The revision before the first question. */
+  long startRevision() {
+    return startRevision;
+  }
+
+  /** Replaces each MOD_REVISION_OF(KEY). */
+  private String withModRevisions(String question) throws Exception {
+    String text = question;
+    for (MatchResult found : MOD_REVISION_OF.matcher(question).results().toList()) {
+      Message read = wire.execute(wire.admin(), "get { key: '" + found.group(1) + "' }");
+      text = text.replace(found.group(), Long.toString(Wire.number(read, "get.kv.mod_revision")));
+    }
+    return text;
+  }
+
   boolean servesEtcd() {
     return etcd != null;
   }
@@ -118,7 +136,8 @@ final class OpenedCopy implements AutoCloseable {
   }
 
   /** See {@link Answers#to} and {@link EtcdAnswers#to}. */
-  String answer(String login, String question) throws Exception {
+  String answer(String login, String asked) throws Exception {
+    String question = withModRevisions(asked);
     if (EtcdAnswers.takes(question)) {
       return Objects.requireNonNull(etcd)
           .to(login, question, new Answers(wire, frozenHlc, epochRevision)::text);

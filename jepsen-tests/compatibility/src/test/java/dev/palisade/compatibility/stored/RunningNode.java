@@ -45,8 +45,8 @@ final class RunningNode implements AutoCloseable {
     return wire.call("Node/Status", "");
   }
 
-  /** Waits until the cluster runs at the node's feature level, which the etcd port needs. */
-  void awaitOwnLevel(Wire wire) throws Exception {
+  /** Waits until the cluster runs at the node's feature level, and returns its status. */
+  Message awaitOwnLevel(Wire wire) throws Exception {
     await(
         "to raise the feature level",
         () -> {
@@ -54,7 +54,7 @@ final class RunningNode implements AutoCloseable {
           return Wire.number(status, "feature_level")
               == Wire.number(status, "supported_feature_level");
         });
-    awaitLeading(wire);
+    return awaitLeading(wire);
   }
 
   /** Waits until the node's archive can restore this timestamp. */

@@ -2,14 +2,18 @@ package dev.palisade.compatibility.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.compatibility.Breaks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -124,9 +128,16 @@ class StoredDataIT {
   private static void assertAnswers(OpenedCopy node, Fixture release, String file)
       throws Exception {
     List<String> lines = release.read(file);
+    List<Breaks.Rewrite> rewrites = Breaks.read().rewrites(release.toString());
+    RevisionGap gap = new RevisionGap(node.startRevision());
     for (int at = 1; at < lines.size(); at++) {
-      String[] recorded = lines.get(at).split("\t", 3);
-      assertThat(node.answer(recorded[0], recorded[1]))
+      String line = lines.get(at);
+      for (Breaks.Rewrite rewrite : rewrites) {
+        line = rewrite.apply(line);
+      }
+      String[] recorded = line.split("\t", 3);
+      String question = gap.forToday(recorded[1]);
+      assertThat(gap.closedIn(node.answer(recorded[0], question), recorded[2]))
           .as(
               "%s:%d of release %s, asked by %s: %s",
               file, at + 1, release, recorded[0], recorded[1])
@@ -150,6 +161,23 @@ class StoredDataIT {
           .hasSizeLessThan(exported.size())
           .anyMatch(line -> line.contains("key_base64") && line.contains("value_base64"));
     }
+  }
+
+  @Test
+  void everyRewriteOfABreakChangesARecordedLine() throws IOException {
+    Set<String> unused = new HashSet<>();
+    Set<String> used = new HashSet<>();
+    for (Fixture release : Fixture.with(Fixture.CONVERSATION)) {
+      String recorded =
+          release.read(Fixture.CONVERSATION)
+              + "\n"
+              + release.read(Source.DATA_FOLDER.answersFile());
+      for (Breaks.Rewrite rewrite : Breaks.read().rewrites(release.toString())) {
+        (rewrite.apply(recorded).equals(recorded) ? unused : used).add(rewrite.toString());
+      }
+    }
+
+    assertThat(used).containsAll(unused);
   }
 
   /** Releases up to 0.5.0 do not mark the first and the last line of an export. */

@@ -14,11 +14,9 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.client.ReadOptions;
-import dev.palisade.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -109,20 +107,9 @@ final class ArchivedMoments implements Workload {
   }
 
   private void snapshot(String verb, String... flags) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                JavaProgram.java(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.library.path=" + TODAY.resolve("native"),
-                "-cp",
-                TODAY.resolve("lib") + "/*",
-                "dev.palisade.cli.Palisade",
-                "snapshot",
-                verb,
-                ARCHIVE,
-                "--key-file=" + KEY));
-    command.addAll(List.of(flags));
-    Subprocess.succeed(new ProcessBuilder(command).directory(folder.toFile()), PATIENCE);
+    ProcessBuilder command =
+        MixedCluster.command(TODAY, "snapshot", verb, ARCHIVE, "--key-file=" + KEY);
+    command.command().addAll(List.of(flags));
+    Subprocess.succeed(command.directory(folder.toFile()), PATIENCE);
   }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Does what {@link EarlyClientProgram} does, and then uses leases, watches, locks and roles. It is
- * compiled against the client of each release too, so it may use only what 0.1.0 offers.
+ * compiled against the client of the newest release too, so it may use only what that offers.
  */
 final class ClientProgram {
   private ClientProgram() {}

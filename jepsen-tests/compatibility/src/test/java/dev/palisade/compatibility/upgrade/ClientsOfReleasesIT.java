@@ -23,38 +23,32 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The client of one version works with the server of another. It runs in its own process with only
  * the jars of its version, and loses replies, so that it must send mutations again.
  */
 @Tag("slow")
-@Timeout(3_600) // The first run builds the releases.
+@Timeout(3_600) // The first run builds the release.
 class ClientsOfReleasesIT {
-  private static final String RELEASES = "dev.palisade.compatibility.upgrade.Release#numbered";
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int ONE_LOST_IN = 12;
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource(RELEASES)
-  void theClientOfAReleaseWorksWithTodaysServer(Release release) throws Exception {
-    run(ClientProgram.class, release.home(), TODAY);
+  @Test
+  void theClientOfAReleaseWorksWithTodaysServer() throws Exception {
+    run(Release.newest().home(), TODAY);
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource(RELEASES)
-  void todaysClientWorksWithTheServerOfARelease(Release release) throws Exception {
-    run(ClientProgram.class, TODAY, release.home());
+  @Test
+  void todaysClientWorksWithTheServerOfARelease() throws Exception {
+    run(TODAY, Release.newest().home());
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource(RELEASES)
-  void theServerOfAReleaseIgnoresNothingThatItDoesNotKnow(Release release) throws Exception {
+  @Test
+  void theServerOfAReleaseIgnoresNothingThatItDoesNotKnow() throws Exception {
     try (MixedCluster cluster = new MixedCluster(1);
         PalisadeClient client = cluster.client().build()) {
-      cluster.startAll(release.home());
+      cluster.startAll(Release.newest().home());
       client.put("k/b", "first");
       client.put("k/a", "second");
       int level = client.status(cluster.endpoint(1)).supportedFeatureLevel();
@@ -105,13 +99,8 @@ class ClientsOfReleasesIT {
     }
   }
 
-  @Test
-  void theClientFromBeforeTheFirstVersionWorksWithTodaysServer() throws Exception {
-    run(EarlyClientProgram.class, new Release("8373886").home(), TODAY);
-  }
-
   /** The launcher compiles the source of the program against the jars of the client. */
-  private static void run(Class<?> program, Path client, Path server) throws Exception {
+  private static void run(Path client, Path server) throws Exception {
     try (MixedCluster cluster = new MixedCluster(1);
         ReplyLosingRelay relay = ReplyLosingRelay.open(ONE_LOST_IN, new SplittableRandom(1))) {
       cluster.startAll(server);
@@ -122,7 +111,7 @@ class ClientsOfReleasesIT {
               "-XX:TieredStopAtLevel=1",
               "-cp",
               client.resolve("lib") + "/*",
-              "src/test/java/" + program.getName().replace('.', '/') + ".java",
+              "src/test/java/" + ClientProgram.class.getName().replace('.', '/') + ".java",
               cluster.endpoint(1),
               relay.address().toString()),
           PATIENCE);

@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Sends every mutation that the client from before 0.1.0 knows to an empty cluster. Each must take
- * exactly one revision. It is compiled against that client too, so it may use nothing newer.
+ * Sends mutations of keys and fences to an empty cluster. After the first token, each must take
+ * exactly one revision.
  */
 final class EarlyClientProgram {
   static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -28,7 +28,7 @@ final class EarlyClientProgram {
 
   private EarlyClientProgram(PalisadeClient client) {
     this.client = client;
-    revision = client.get("key").revision();
+    revision = client.fences().grant("first", "leaves a gap in the revisions").token();
   }
 
   /** Takes the endpoint of a node, and that of the proxy through which it reaches the node. */
@@ -39,7 +39,7 @@ final class EarlyClientProgram {
         program.useKeys();
         program.useFences(round);
       }
-      expect(2 * ROUNDS, client.fences().list().fences().size());
+      expect(1 + 2 * ROUNDS, client.fences().list().fences().size());
       expect(program.revision, client.compact(program.revision));
       expectRefusal(
           CompactedException.class,

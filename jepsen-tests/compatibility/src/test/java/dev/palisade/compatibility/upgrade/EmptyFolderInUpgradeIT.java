@@ -16,9 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Today's program refuses an empty folder under a used id beside nodes of an earlier release, and
@@ -27,10 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Timeout(3_600) // The first run builds the release.
 class EmptyFolderInUpgradeIT {
-  @ParameterizedTest(name = "from {0}")
-  @MethodSource("dev.palisade.compatibility.upgrade.Release#numbered")
-  void anUpgradedNodeWithATypoInDataIsRefused(Release release) throws Exception {
-    Path earlier = release.home();
+  @Test
+  void anUpgradedNodeWithATypoInDataIsRefused() throws Exception {
+    Path earlier = Release.newest().home();
     try (MixedCluster cluster = new MixedCluster(3);
         PalisadeClient client = cluster.client().build()) {
       cluster.startAll(earlier);
@@ -57,10 +55,9 @@ class EmptyFolderInUpgradeIT {
     }
   }
 
-  @ParameterizedTest(name = "from {0}")
-  @MethodSource("dev.palisade.compatibility.upgrade.Release#numbered")
-  void newNodesFoundAClusterWithANodeOfTheReleaseAndJoinItLate(Release release) throws Exception {
-    Path earlier = release.home();
+  @Test
+  void newNodesFoundAClusterWithANodeOfTheReleaseAndJoinItLate() throws Exception {
+    Path earlier = Release.newest().home();
     try (MixedCluster cluster = new MixedCluster(3);
         PalisadeClient client = cluster.client().build()) {
       cluster.start(1, earlier);

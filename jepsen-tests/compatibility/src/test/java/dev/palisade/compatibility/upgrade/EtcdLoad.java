@@ -123,7 +123,6 @@ final class EtcdLoad implements AutoCloseable {
         .setValue(value);
     txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
     for (int attempt = 0; ; attempt++) {
-      boolean isRelease = ports.runsARelease(count + attempt);
       try {
         TxnResponse answer =
             KVGrpc.newBlockingStub(ports.channel(count + attempt)).txn(txn.build());
@@ -135,12 +134,7 @@ final class EtcdLoad implements AutoCloseable {
         assertThat(stored.getVersion()).as("the count after an unknown outcome").isEqualTo(count);
         return stored.getModRevision();
       } catch (StatusRuntimeException e) {
-        // Up to 0.4.0, a leader can say this while it hands over at its stop.
-        if (isRelease && String.valueOf(e.getMessage()).endsWith("too many requests")) {
-          Thread.sleep(BETWEEN_ATTEMPTS);
-        } else {
-          pauseOrFail(e);
-        }
+        pauseOrFail(e);
       }
     }
   }

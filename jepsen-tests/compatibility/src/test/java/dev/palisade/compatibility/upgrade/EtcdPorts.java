@@ -26,10 +26,8 @@ final class EtcdPorts implements AutoCloseable {
       Set.of(Status.Code.UNAVAILABLE, Status.Code.CANCELLED);
 
   private final List<ManagedChannel> channels = new ArrayList<>();
-  private final MixedCluster cluster;
 
   EtcdPorts(MixedCluster cluster, String token) {
-    this.cluster = cluster;
     for (String endpoint : cluster.processes().file().etcdEndpoints()) {
       channels.add(
           Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
@@ -48,10 +46,6 @@ final class EtcdPorts implements AutoCloseable {
     ManagedChannel channel = channels.get(port % count());
     channel.resetConnectBackoff();
     return channel;
-  }
-
-  boolean runsARelease(int port) {
-    return cluster.runsARelease(port % count() + 1);
   }
 
   /** Repeats a call until this port answers or refuses it. So the call must be safe to repeat. */

@@ -5,13 +5,12 @@ import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeClientBuilder;
+import dev.palisade.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** A temporary cluster of real processes, in which each node may run another program. */
@@ -29,7 +28,6 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
   private final TemporaryCluster temporary;
   private final LocalCluster cluster;
   private final List<String> settings;
-  private final Map<Integer, Path> homes = new ConcurrentHashMap<>();
 
   /** Starts no node yet. */
   MixedCluster(int nodes) throws IOException {
@@ -46,6 +44,20 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
     cluster = temporary.cluster();
   }
 
+  /** The command {@code palisade} of one program. */
+  static ProcessBuilder command(Path home, String... arguments) {
+    ProcessBuilder command =
+        new ProcessBuilder(
+            JavaProgram.java(),
+            "-XX:TieredStopAtLevel=1",
+            "-Djava.library.path=" + home.resolve("native"),
+            "-cp",
+            home.resolve("lib") + "/*",
+            "dev.palisade.cli.Palisade");
+    command.command().addAll(List.of(arguments));
+    return command;
+  }
+
   /** Starts all nodes with one program, and waits for a leader. */
   void startAll(Path home) throws IOException, InterruptedException {
     for (int node = 1; node <= endpoints().size(); node++) {
@@ -59,7 +71,6 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
   }
 
   void start(int node, Path home) throws IOException {
-    homes.put(node, home);
     System.setProperty(HOME, home.toString());
     try {
       if (!launch(node)) {
@@ -68,11 +79,6 @@ sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
     } finally {
       System.setProperty(HOME, TODAY.toString());
     }
-  }
-
-  /** Whether the node's last start was with an earlier release. Thread-safe. */
-  boolean runsARelease(int node) {
-    return !TODAY.equals(homes.getOrDefault(node, TODAY));
   }
 
   /** Starts the program that the system property names; false if the node runs. */

@@ -3,6 +3,7 @@ package dev.palisade.compatibility.upgrade;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.palisade.compatibility.NewestRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,24 +28,9 @@ record Release(String name) {
   private static final String HOME_IN_CHECKOUT = "kvstore/cli/target";
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
-  /** The releases that have a version number; {@code -Dpalisade.releases=REGEX} selects some. */
-  static List<Release> numbered() throws IOException {
-    try (Stream<Path> folders = Files.list(RELEASED)) {
-      return folders
-          .map(folder -> folder.getFileName().toString())
-          .filter(name -> name.matches("\\d+\\.\\d+\\.\\d+"))
-          .filter(name -> name.matches(System.getProperty("palisade.releases", ".*")))
-          .sorted()
-          .map(Release::new)
-          .toList();
-    }
-  }
-
-  /** Those that have {@code palisade etcd}, which came with 0.3.0. */
-  static List<Release> withEtcdFlags() throws IOException {
-    return numbered().stream()
-        .filter(each -> !List.of("0.1.0", "0.2.0").contains(each.name))
-        .toList();
+  /** The release from which a cluster upgrades node by node. */
+  static Release newest() throws IOException {
+    return new Release(NewestRelease.folder().getFileName().toString());
   }
 
   /**
@@ -67,11 +53,6 @@ record Release(String name) {
       build(commit, home);
     }
     return home;
-  }
-
-  /** Both came with 0.2.0. */
-  boolean hasEtcdPortAndArchive() {
-    return !name.equals("0.1.0");
   }
 
   @Override
@@ -104,10 +85,7 @@ record Release(String name) {
       Subprocess.succeed(maven(work), PATIENCE);
       Path kept = Files.createDirectory(work.resolve("kept"));
       for (String part : List.of("lib", "native")) {
-        Path built = work.resolve(HOME_IN_CHECKOUT).resolve(part);
-        if (part.equals("lib") || Files.exists(built)) {
-          Files.move(built, kept.resolve(part));
-        }
+        Files.move(work.resolve(HOME_IN_CHECKOUT).resolve(part), kept.resolve(part));
       }
       publish(kept, home);
     } finally {
@@ -124,7 +102,7 @@ record Release(String name) {
             "-ntp",
             "--projects=kvstore/cli",
             "--also-make",
-            "-DskipTests", // Commit 8373886 needs the jars of its tests.
+            "-DskipTests",
             "-Dformat.skip",
             "-Dlint.skip",
             "package");

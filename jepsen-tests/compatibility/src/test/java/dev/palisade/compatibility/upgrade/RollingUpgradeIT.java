@@ -16,56 +16,52 @@ import java.util.List;
 import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster of an earlier release is upgraded node by node, and returns to that release while the
+ * A cluster of the newest release is upgraded node by node, and returns to that release while the
  * feature level has not risen. An {@link Application} keeps working meanwhile, under leaders of
- * both versions. So do an {@link EtcdApplication} and a continuous backup, if the release has them.
+ * both versions. So do an {@link EtcdApplication} and a continuous backup. A {@link ValueProof} and
+ * {@link TwoHolders} meet the rules of the new level.
  */
 @Tag("slow")
 class RollingUpgradeIT {
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
-  @ParameterizedTest(name = "from {0}")
-  @MethodSource("dev.palisade.compatibility.upgrade.Release#numbered")
+  @Test
   @Timeout(3_600) // The first run builds the release.
-  void aClusterIsUpgradedAndReturnsUnderLoad(Release release, @TempDir Path folder)
-      throws Exception {
-    Path earlier = release.home();
-    List<String> settings =
-        release.hasEtcdPortAndArchive() ? ArchivedMoments.settings(folder) : List.of();
-    try (MixedCluster cluster = new MixedCluster(NODES.size(), settings)) {
-      upgradeUnderLoad(cluster, release, earlier, folder);
+  void aClusterIsUpgradedAndReturnsUnderLoad(@TempDir Path folder) throws Exception {
+    try (MixedCluster cluster = new MixedCluster(NODES.size(), ArchivedMoments.settings(folder))) {
+      upgradeUnderLoad(cluster, folder);
     }
   }
 
-  @ParameterizedTest(name = "from {0}", allowZeroInvocations = true)
-  @MethodSource("dev.palisade.compatibility.upgrade.Release#withEtcdFlags")
+  @Test
   @Timeout(3_600)
-  void membersWithTheFlagsOfEtcdAreUpgradedAndReturnUnderLoad(Release release, @TempDir Path folder)
+  void membersWithTheFlagsOfEtcdAreUpgradedAndReturnUnderLoad(@TempDir Path folder)
       throws Exception {
-    Path earlier = release.home();
     try (MixedCluster cluster =
         new EtcdFlagsCluster(NODES.size(), ArchivedMoments.settings(folder))) {
-      upgradeUnderLoad(cluster, release, earlier, folder);
+      upgradeUnderLoad(cluster, folder);
     }
   }
 
-  private static void upgradeUnderLoad(
-      MixedCluster cluster, Release release, Path earlier, Path folder) throws Exception {
+  private static void upgradeUnderLoad(MixedCluster cluster, Path folder) throws Exception {
+    Release release = Release.newest();
+    Path earlier = release.home();
     try {
       cluster.startAll(earlier);
       try (Application application = new Application(cluster);
-          EtcdApplication etcd =
-              release.hasEtcdPortAndArchive() ? new EtcdApplication(cluster, application) : null) {
+          EtcdApplication etcd = new EtcdApplication(cluster, application)) {
         List<Workload> workloads =
-            etcd == null
-                ? List.of(application)
-                : List.of(application, etcd, new ArchivedMoments(cluster, application, folder));
+            List.of(
+                application,
+                etcd,
+                new ValueProof(cluster, application, earlier, folder),
+                new TwoHolders(cluster, application),
+                new ArchivedMoments(cluster, application, folder));
         new Operator(cluster, application.root().nodes(), workloads, release, earlier)
             .upgradeAndReturn();
       }

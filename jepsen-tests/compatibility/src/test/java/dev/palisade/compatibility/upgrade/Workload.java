@@ -1,6 +1,6 @@
 package dev.palisade.compatibility.upgrade;
 
-/** Something that uses a cluster throughout an upgrade, and must not notice it. */
+/** Something that uses a cluster throughout an upgrade, and loses nothing by it. */
 interface Workload {
   /** Checks what must hold whenever all nodes run. */
   void check() throws Exception;
