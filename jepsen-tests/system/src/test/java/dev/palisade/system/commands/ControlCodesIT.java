@@ -58,6 +58,7 @@ class ControlCodesIT {
           "fence history %",
           "fence history child",
           "fence grant % --if-free",
+          "fence delete spare% --force",
           "quota list",
           "quota remove spare%",
           "elect %",
@@ -137,6 +138,7 @@ class ControlCodesIT {
     SoftAssertions softly = new SoftAssertions();
     for (String format : List.of("", " -o json")) {
       client.put("z" + TEXT, TEXT);
+      client.fences().grant("spare" + TEXT, TEXT);
       client.quotas().set(Bytes.of("spare" + TEXT), 1_000);
       for (String command : commands()) {
         Run run = run(command, format);

@@ -5,6 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.ParentCommand;
+import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceCheck;
@@ -276,7 +277,9 @@ public final class FenceCommand extends ParentCommand {
         throw notFound(fence);
       }
     }
-    options.show(() -> Json.object().put("deleted", fence), () -> "deleted fence " + fence + "\n");
+    options.show(
+        () -> Json.object().put("deleted", fence),
+        () -> "deleted fence " + BytesText.showName(fence) + "\n");
   }
 
   @Command(name = "list", description = "Show all fences and protected prefixes.")

@@ -4,7 +4,6 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.output.RawText;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceList;
@@ -25,10 +24,10 @@ final class FencePrinter {
     Table table = new Table("FENCE", "KIND", "TOKEN", "HOLDER", "SINCE", "STATE");
     for (FenceState fence : fences) {
       table.row(
-          shown(fence.fence()),
+          BytesText.showName(fence.fence()),
           kind(fence),
           fence.currentToken(),
-          fence.holder().isEmpty() ? "-" : shown(fence.holder()),
+          fence.holder().isEmpty() ? "-" : BytesText.showName(fence.holder()),
           HlcText.show(fence.since().bits()),
           fence.released() ? "released" : "live");
     }
@@ -56,7 +55,9 @@ final class FencePrinter {
         Lock lock = lockKeys.get(protection.prefix());
         protections.row(
             bytes.show(protection.prefix()),
-            lock == null ? shown(protection.fence()) : "(lock key " + bytes.show(lock.key) + ")");
+            lock == null
+                ? BytesText.showName(protection.fence())
+                : "(lock key " + bytes.show(lock.key) + ")");
       }
       text.append('\n').append(options.fit(protections));
     }
@@ -81,10 +82,6 @@ final class FencePrinter {
         .put("protections", protections)
         .put("revision", list.revision())
         .put("stale", list.stale());
-  }
-
-  static String shown(String name) {
-    return BytesText.ESCAPED.show(RawText.encode(name));
   }
 
   private static String kind(FenceState fence) {
