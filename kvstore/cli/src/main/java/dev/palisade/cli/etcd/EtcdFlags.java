@@ -108,7 +108,7 @@ public final class EtcdFlags {
               "Sets `max-state-bytes` and `etcd-quota`, so it counts keys, values and history, as in etcd. Unless it is above 0, only the disk is a limit.",
               flag("quota-backend-bytes")),
           row(
-              "A node always keeps what etcd has just before it compacts. A number of revisions sets `keep-revisions`, counted from five minutes ago. A time sets `keep-seconds` to 2.1 times as much, but at most 66 minutes more; one revision for each 10 s of the retention, up to 1,000, stays in any case. 0 keeps everything. Without a retention, nodes compact by Palisade's defaults, where etcd keeps everything.",
+              "A node always keeps what etcd has just before it compacts. A number of revisions sets `keep-revisions`, counted from five minutes ago. A time sets `keep-seconds` to 2.1 times as much, but at most 66 minutes more; one revision for each 10 s of the retention, up to 1,000, stays in any case. 0 keeps everything. Without a retention, nodes keep everything too, but cut the history and warn when they run short of room (`keep-seconds=-1`).",
               flag("auto-compaction-retention"),
               flag("auto-compaction-mode")),
           row(

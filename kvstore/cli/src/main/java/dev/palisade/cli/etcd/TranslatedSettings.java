@@ -49,7 +49,7 @@ final class TranslatedSettings {
   }
 
   void setDefault(ConfigKey key, Object value) {
-    if (!environment.containsKey(key.environmentName()) && !values.containsKey(key.key())) {
+    if (!hasVariable(key) && !values.containsKey(key.key())) {
       set(key, new FlagValue(value.toString(), ServerConfig.DEFAULTS_OF_ETCD));
     }
   }
@@ -66,6 +66,10 @@ final class TranslatedSettings {
               .formatted(from.source(), from.text(), key.key(), least, most, nearest));
     }
     set(key, nearest, from);
+  }
+
+  boolean hasVariable(ConfigKey key) {
+    return environment.containsKey(key.environmentName());
   }
 
   boolean hasPeerCertificateByVariable() {

@@ -1,5 +1,6 @@
 package dev.palisade.cli.etcd;
 
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.server.config.ConfigKey;
 import java.time.Duration;
 
@@ -19,7 +20,11 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
     findings.check(() -> limit("max-request-bytes", ConfigKey.MAX_REQUEST_BYTES));
     findings.check(() -> limit("max-txn-ops", ConfigKey.MAX_TXN_OPS));
     findings.check(this::watchProgress);
-    findings.check(() -> given.get("auto-compaction-retention").ifPresent(this::history));
+    findings.check(
+        () ->
+            given
+                .get("auto-compaction-retention")
+                .ifPresentOrElse(this::history, this::wholeHistory));
     findings.check(this::logs);
   }
 
@@ -58,6 +63,13 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
         .get(flag)
         .filter(value -> value.number() > 0)
         .ifPresent(value -> settings.setWithin(key, value.number(), value));
+  }
+
+  /** etcd never compacts unless a flag says so. */
+  private void wholeHistory() {
+    if (!settings.hasVariable(ConfigKey.KEEP_REVISIONS)) {
+      settings.setDefault(ConfigKey.KEEP_SECONDS, EdgeSettings.KEEP_ALL);
+    }
   }
 
   /** etcd compacts in rounds. A node always keeps what etcd has just before a round. */

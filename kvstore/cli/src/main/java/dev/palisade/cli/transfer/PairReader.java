@@ -136,8 +136,9 @@ final class PairReader {
       }
       filtered.flush();
       if (unfinishedExports > 0) {
-        throw bad(
-            "the export is cut off, because its last line is missing; copy or export it again, or if a filter drops that key on purpose, add jq's del(.export) to it");
+        throw new PairFields(source, line, pairs, Map.of())
+            .bad(
+                "the export is cut off, because its last line is missing; copy or export it again, or if a filter drops that key on purpose, add jq's del(.export) to it");
       }
     } catch (JacksonException e) {
       if (!parser.streamReadContext().inObject()) {

@@ -50,7 +50,11 @@ class TranslationTest {
           --max-request-bytes=33554432 --max-txn-ops=1 | max-request-bytes=10485760 max-txn-ops=128
           --pre-vote --debug=F --log-level fatal --log-format=json | log-level=error log-format=json
           --heartbeat-interval=200 | election-timeout-millis=1000 heartbeat-millis=200
-          --quota-backend-bytes -1 | max-state-bytes=0 etcd-quota=false cut-history=true
+          --quota-backend-bytes -1 | max-state-bytes=0 etcd-quota=false
+          --auto-compaction-mode=revision | keep-seconds=-1
+          -- | keep-seconds=-1 cut-history=
+          PALISADE_KEEP_SECONDS=600 | keep-seconds=600
+          PALISADE_KEEP_REVISIONS=50 | keep-revisions=50 keep-seconds=
           --auto-compaction-retention=1 | cut-history=false
           PALISADE_CUT_HISTORY=true --auto-compaction-retention=1 | cut-history=true
           --quota-backend-bytes 9000 | max-state-bytes=9000 etcd-quota=true

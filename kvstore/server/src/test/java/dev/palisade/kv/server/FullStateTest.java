@@ -148,7 +148,7 @@ class FullStateTest {
   @Test
   void aLeaderThatCutsTheHistoryShortReportsIt() throws IOException {
     Map<String, String> history =
-        Map.of("PALISADE_KEEP_REVISIONS", "2", "PALISADE_KEEP_SECONDS", "600");
+        Map.of("PALISADE_KEEP_REVISIONS", "2", "PALISADE_KEEP_SECONDS", "-1");
     NodeSupervisor node =
         new NodeSupervisor(config(LIMIT_BYTES, history), (_, cause) -> halts.add(cause));
     node.start();

@@ -9,6 +9,7 @@ import static dev.palisade.kv.server.config.SettingType.number;
 import static dev.palisade.kv.server.config.SettingType.oneOf;
 
 import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.state.command.RequestLimits;
 import java.util.Collections;
@@ -176,8 +177,8 @@ public enum ConfigKey {
           + " are dropped; 0 keeps all until an operator compacts them"),
   KEEP_SECONDS(
       Group.STORAGE,
-      number(0, 31_536_000).orEmpty(),
-      "younger revisions stay readable beyond keep-revisions; empty means 600, or 0 if"
+      number(EdgeSettings.KEEP_ALL, 31_536_000).orEmpty(),
+      "younger revisions stay readable beyond keep-revisions; -1 keeps all while every node has room; empty means 600, or 0 if"
           + " keep-revisions is set"),
   KEEP_SUM(
       Group.STORAGE,
@@ -185,9 +186,9 @@ public enum ConfigKey {
       "true adds the two: keep-revisions counts only revisions that are older than keep-seconds"),
   CUT_HISTORY(
       Group.STORAGE,
-      flag(true),
+      flag(true).orEmpty(),
       "true lets a leader that is short of room ignore keep-seconds; with false, it keeps that"
-          + " history and refuses new data sooner"),
+          + " history and refuses new data sooner; empty means false if keep-seconds is set to a time, and otherwise true"),
   MAX_STATE_BYTES(
       Group.STORAGE,
       number(0, 1L << 50).byDefault(0),

@@ -323,14 +323,12 @@ public record ServerConfig(
         memory.clientLimits());
   }
 
-  /**
-   * Kubernetes needs ten minutes of history, but whoever sets keep-revisions relies on its bound.
-   */
+  /** Whoever sets keep-revisions relies on its bound, so the default time does not apply then. */
   private static long keepSecondsOf(GivenSettings given) {
     if (!given.get(ConfigKey.KEEP_SECONDS).value().isBlank()) {
       return given.number(ConfigKey.KEEP_SECONDS);
     }
-    return given.isDefault(ConfigKey.KEEP_REVISIONS) ? 600 : 0;
+    return given.isDefault(ConfigKey.KEEP_REVISIONS) ? EdgeSettings.DEFAULT_KEEP_SECONDS : 0;
   }
 
   private static List<String> warningsOf(Map<ConfigKey, Given> given) {

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.server.memory.MemoryPlan;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
@@ -38,6 +39,15 @@ public record StorageSettings(
             memory.get(Budget.LOG_ENTRIES)),
         given.number(ConfigKey.MAX_STATE_BYTES),
         given.isTrue(ConfigKey.ETCD_QUOTA),
-        given.isTrue(ConfigKey.CUT_HISTORY) && !given.isTrue(ConfigKey.ETCD_STRICT));
+        cutsHistory(given) && !given.isTrue(ConfigKey.ETCD_STRICT));
+  }
+
+  /** Whoever names a time relies on that much history. */
+  private static boolean cutsHistory(GivenSettings given) {
+    if (!given.text(ConfigKey.CUT_HISTORY).isEmpty()) {
+      return given.isTrue(ConfigKey.CUT_HISTORY);
+    }
+    return given.text(ConfigKey.KEEP_SECONDS).isEmpty()
+        || given.number(ConfigKey.KEEP_SECONDS) == EdgeSettings.KEEP_ALL;
   }
 }

@@ -62,7 +62,7 @@ final class LimitUses {
         room.state().usedBytes(),
         (long) (Space.TIGHT_FROM * room.quotaBytes()),
         "the history was cut short: make room on the disk or below max-state-bytes,"
-            + " or lower keep-seconds");
+            + " or compact it earlier, for example with a lower keep-seconds");
   }
 
   private static LimitUse of(String name, EdgeFigures.Share share, String advice) {

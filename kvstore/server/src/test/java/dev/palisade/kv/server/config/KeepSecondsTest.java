@@ -21,15 +21,32 @@ class KeepSecondsTest {
   void aGivenAgeCounts() throws IOException {
     assertThat(keepSeconds(Map.of("keep-seconds", "0"))).isZero();
     assertThat(keepSeconds(Map.of("keep-seconds", "30", "keep-revisions", "20"))).isEqualTo(30);
-    assertThatThrownBy(() -> keepSeconds(Map.of("keep-seconds", "-1")))
+    assertThatThrownBy(() -> keepSeconds(Map.of("keep-seconds", "-2")))
         .hasMessageContaining("keep-seconds")
-        .hasMessageContaining("is not within 0 to 31536000");
+        .hasMessageContaining("is not within -1 to 31536000");
+  }
+
+  @Test
+  void aLackOfRoomCostsNoHistoryThatSomeoneHasAskedFor() throws IOException {
+    assertThat(mayCut(Map.of())).isTrue();
+    assertThat(mayCut(Map.of("keep-seconds", "3600"))).isFalse();
+    assertThat(mayCut(Map.of("keep-seconds", "3600", "cut-history", "true"))).isTrue();
+    assertThat(mayCut(Map.of("keep-seconds", "-1"))).isTrue();
+    assertThat(mayCut(Map.of("keep-seconds", "-1", "cut-history", "false"))).isFalse();
+  }
+
+  private static boolean mayCut(Map<String, String> given) throws IOException {
+    return config(given).storage().mayCutHistory();
   }
 
   private static long keepSeconds(Map<String, String> given) throws IOException {
+    return config(given).edge().keepSeconds();
+  }
+
+  private static ServerConfig config(Map<String, String> given) throws IOException {
     Map<String, String> flags = new HashMap<>(given);
     flags.putAll(Map.of("node-id", "1", "cluster-id", "7", "data", "data"));
     flags.put("members", "1=127.0.0.1:7000,127.0.0.1:7001");
-    return ServerConfig.load(flags, Map.of(), Optional.empty()).edge().keepSeconds();
+    return ServerConfig.load(flags, Map.of(), Optional.empty());
   }
 }
