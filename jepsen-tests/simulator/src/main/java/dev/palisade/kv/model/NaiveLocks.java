@@ -6,7 +6,6 @@ import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.LockShare.Mode;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
-import dev.palisade.kv.state.lock.Locks;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** All places in all locks of {@link NaiveModel}, in the order in which they came. */
 final class NaiveLocks {
+  private static final String ETCD_HOLDER = "a client of etcd, with a key NAME/LEASE";
+
   private final NaiveFences fences;
   private final List<NaivePlace> places = new ArrayList<>();
 
@@ -111,7 +112,7 @@ final class NaiveLocks {
     boolean isWantedByEtcd =
         hasKeys.test(lock) || waiters(lock).stream().anyMatch(each -> each.checksLeft > 0);
     return fence == null || (withLiveHolder(fence).released() && isWantedByEtcd)
-        ? new FenceState(lock, FenceKind.MINTED, 0, Locks.ETCD_HOLDER, 0, false)
+        ? new FenceState(lock, FenceKind.MINTED, 0, ETCD_HOLDER, 0, false)
         : withLiveHolder(fence);
   }
 

@@ -6,7 +6,6 @@ import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.lock.EtcdTurns;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,6 +13,8 @@ import java.util.stream.Stream;
 
 /** How the queues of etcd's locks take turns with the native locks of {@link NaiveModel}. */
 final class NaiveQueues {
+  private static final int CLAIM_CHECKS = 3;
+
   private final NaiveKeys keys;
   private final NaiveFences fences;
   private final NaiveLocks locks;
@@ -89,7 +90,7 @@ final class NaiveQueues {
       claim = new NaiveLocks.NaivePlace(ticket, acquire);
       locks.all().add(claim);
     }
-    claim.checksLeft = EtcdTurns.CLAIM_CHECKS;
+    claim.checksLeft = CLAIM_CHECKS;
   }
 
   /** A transaction that was not refused has attached these keys. */

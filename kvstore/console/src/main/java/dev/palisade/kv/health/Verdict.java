@@ -134,7 +134,6 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
     if (cluster.spareVoters() > 0) { // Otherwise the headline says that no more may fail.
       found.add(finding("The load is too high to lose a node", warnings.ofOneNodeLess().stream()));
     }
-    found.add(warnings.ofMixedLocks().stream());
     return found.stream().flatMap(findings -> findings);
   }
 

@@ -68,28 +68,6 @@ public record Warnings(ClusterStatus cluster) {
         .toList();
   }
 
-  /** Names the locks that any node has seen in use as a native lock and as an etcd lock. */
-  Optional<Finding> ofMixedLocks() {
-    List<String> names = detailsOf("mixed-locks");
-    return names.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Finding(
-                "Two locks have one name",
-                "Within the last hour, clients have used %s both as a native lock and as an etcd lock. The two do not exclude each other. Let Java take the lock with AcquireOptions.etcd(), and scripts with 'palisade lock --etcd'."
-                    .formatted(String.join(", ", names))));
-  }
-
-  private List<String> detailsOf(String check) {
-    return cluster.nodes().stream()
-        .flatMap(node -> node.getChecksList().stream())
-        .filter(each -> each.getName().equals(check))
-        .map(HealthCheck::getDetail)
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
   /** The warnings of limits that are nearly reached. */
   public List<String> ofLimits() {
     return LimitWarnings.of(cluster.nodes());

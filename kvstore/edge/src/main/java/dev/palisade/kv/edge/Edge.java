@@ -18,7 +18,6 @@ import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.forward.Forwarding;
 import dev.palisade.kv.edge.forward.PeerSpace;
 import dev.palisade.kv.edge.lease.Leases;
-import dev.palisade.kv.edge.load.ClientTrail;
 import dev.palisade.kv.edge.lock.LeaseAndLockRounds;
 import dev.palisade.kv.edge.lock.LockWaiters;
 import dev.palisade.kv.edge.node.ClientTurns;
@@ -319,11 +318,6 @@ public final class Edge {
   /** Which of this node's clients renew these leases, and which were refused. */
   public ClientsResponse clients(List<Long> leases) {
     return reporter.trail().report(leases, time.monotonicNanos());
-  }
-
-  /** The etcd locks that clients have asked for through this node. Any thread. */
-  public List<ClientTrail.KeyLock> keyLocks() {
-    return reporter.trail().keyLocks(time.monotonicNanos());
   }
 
   /** How many silent sessions this node has proposed to expire. */

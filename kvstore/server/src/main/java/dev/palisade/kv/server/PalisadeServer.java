@@ -340,13 +340,7 @@ public final class PalisadeServer implements AutoCloseable {
             state,
             leadership,
             new NodeService.Helpers(
-                timer,
-                clients,
-                longReads,
-                figures,
-                edge.adminRequests(),
-                evictions.evictions(),
-                edge::keyLocks)));
+                timer, clients, longReads, figures, edge.adminRequests(), evictions.evictions())));
     services.add(snapshots);
     services.add(
         new DiagnosticsService(

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param rangeEnd as in a request; empty for a single key
  * @param renewed the leases that it renews
  * @param guard the fence or the other key whose compare decides whether it writes; null for none
- * @param queued the etcd lock whose queue it joins; null for none
  */
 public record CallSubject(
     RequestCase kind,
@@ -26,16 +25,12 @@ public record CallSubject(
     ByteString rangeEnd,
     int requestBytes,
     List<Long> renewed,
-    @Nullable Guard guard,
-    @Nullable Queued queued) {
+    @Nullable Guard guard) {
   /** Observers keep so much of a key. */
   public static final int MOST_KEY_BYTES = 256;
 
   /** What a transaction compares before it writes. */
   public record Guard(ByteString name, boolean isFence) {}
-
-  /** A put of the key NAME/LEASE with that lease, as etcd's clients lock. */
-  public record Queued(ByteString lock, long lease) {}
 
   public static CallSubject of(Operation operation) {
     ByteString key = Subjects.of(operation);
@@ -45,29 +40,7 @@ public record CallSubject(
         rangeEndOf(operation),
         operation.getSerializedSize(),
         operation.hasRenewLeases() ? operation.getRenewLeases().getLeasesList() : List.of(),
-        operation.hasTxn() ? guardOf(operation.getTxn(), key) : null,
-        queuedBy(operation));
-  }
-
-  private static @Nullable Queued queuedBy(Operation operation) {
-    Queued found = queuedBy(operation.getPut().getKey(), operation.getPut().getLease());
-    for (int i = 0; found == null && i < operation.getTxn().getSuccessCount(); i++) {
-      TxnOperation step = operation.getTxn().getSuccess(i);
-      TxnOperation put = step.hasTxn() ? WireTxns.firstOperation(step.getTxn()) : step;
-      found = queuedBy(put.getPut().getKey(), put.getPut().getLease());
-    }
-    return found;
-  }
-
-  private static @Nullable Queued queuedBy(ByteString key, long lease) {
-    if (lease == 0) {
-      return null;
-    }
-    ByteString end = ByteString.copyFromUtf8("/" + Long.toString(lease, 16));
-    int nameBytes = key.size() - end.size();
-    return key.endsWith(end) && nameBytes <= MOST_KEY_BYTES
-        ? new Queued(key.substring(0, nameBytes), lease)
-        : null;
+        operation.hasTxn() ? guardOf(operation.getTxn(), key) : null);
   }
 
   /** A copy of the start of a key, which does not keep the rest of its request in memory. */

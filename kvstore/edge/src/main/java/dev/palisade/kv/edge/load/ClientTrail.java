@@ -9,7 +9,6 @@ import dev.palisade.proto.kv.FencedDetail;
 import dev.palisade.proto.kv.GrantLeaseResponse;
 import dev.palisade.proto.kv.RefusedWrite.Reason;
 import dev.palisade.proto.kv.ResultOrBuilder;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
@@ -18,18 +17,11 @@ import java.util.function.Supplier;
 
 /**
  * Remembers which client last renewed each lease, and whose writes were last refused. The state
- * knows neither, since an address is no part of a command. It also remembers which etcd locks were
- * asked for, since nothing marks their keys. The oldest notes make room. Thread-safe.
+ * knows neither, since an address is no part of a command. The oldest notes make room. Thread-safe.
  */
 public final class ClientTrail {
   private static final int MOST_LEASES = 4_096;
   private static final int MOST_REFUSALS = 128;
-  private static final int MOST_LOCKS = 1_024;
-
-  /** An etcd lock, with the lease that has asked for it last. */
-  public record KeyLock(String name, long lease, long ageMillis) {}
-
-  private record Asked(long lease, long atNanos) {}
 
   private record Note(ClientName caller, ByteString key, long atNanos) {
     long ageMillis(long nowNanos) {
@@ -40,16 +32,10 @@ public final class ClientTrail {
   private final LinkedHashMap<Long, Note> leases = new LinkedHashMap<>();
   private final TreeMap<Reason, LinkedHashMap<ByteString, Note>> refusals = new TreeMap<>();
 
-  private final LinkedHashMap<String, Asked> keyLocks = new LinkedHashMap<>();
-
   /** A call has this result. */
   public void ended(
       CallSubject call, ResultOrBuilder result, Supplier<ClientName> caller, long nowNanos) {
     CallSubject.Guard guard = call.guard();
-    CallSubject.Queued queued = call.queued();
-    if (queued != null && !result.hasError()) {
-      asked(queued, nowNanos);
-    }
     if (WireOutcomes.grantedLease(result) instanceof GrantLeaseResponse granted) {
       renewed(List.of(granted.getLease()), caller.get(), nowNanos);
     } else if (result.hasRenewLeases()) {
@@ -105,19 +91,6 @@ public final class ClientTrail {
                         .setCaller(note.caller())
                         .setAgeMillis(note.ageMillis(nowNanos))));
     return report.build();
-  }
-
-  /** The etcd locks that clients have asked for through this node. */
-  public synchronized List<KeyLock> keyLocks(long nowNanos) {
-    List<KeyLock> all = new ArrayList<>(keyLocks.size());
-    keyLocks.forEach(
-        (name, last) ->
-            all.add(new KeyLock(name, last.lease(), (nowNanos - last.atNanos()) / 1_000_000)));
-    return all;
-  }
-
-  private synchronized void asked(CallSubject.Queued queued, long nowNanos) {
-    keep(keyLocks, queued.lock().toStringUtf8(), new Asked(queued.lease(), nowNanos), MOST_LOCKS);
   }
 
   private static List<Long> without(List<Long> leases, List<Long> ended) {

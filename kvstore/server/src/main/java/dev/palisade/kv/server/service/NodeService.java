@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.forward.AdminRequests;
-import dev.palisade.kv.edge.load.ClientTrail.KeyLock;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.read.RangeReader.LongRead;
@@ -49,12 +48,10 @@ import dev.palisade.raft.replica.spi.StateComparison;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The status of this node in any role, and the actions of operators. */
 public final class NodeService extends NodeGrpc.NodeImplBase {
@@ -88,8 +85,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
       LongReads longReads,
       ServerFigures figures,
       AdminRequests adminRequests,
-      Evictions evictions,
-      Supplier<List<KeyLock>> keyLocks) {}
+      Evictions evictions) {}
 
   public NodeService(
       ServerConfig config,
@@ -100,7 +96,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     this.config = config;
     this.replica = replica;
     this.state = state;
-    statusCalls = new StatusCalls(state::machine, helpers.keyLocks());
+    statusCalls = new StatusCalls(state::machine);
     this.leadership = leadership;
     timer = helpers.timer();
     clients = helpers.clients();
@@ -114,8 +110,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-    if (statusCalls.add(
-        new LoopObserver<>(caller, clients), AccessGuard.shown(), request.getWithTermStarts())) {
+    if (statusCalls.add(new LoopObserver<>(caller, clients), request.getWithTermStarts())) {
       // A client that misses an answer asks for this before it sends its next renewal.
       look(statusCalls::refuse, true, () -> statusCalls.answer(statusNow()));
     }

@@ -1,7 +1,5 @@
 package dev.palisade.kv.server.service;
 
-import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.edge.load.ClientTrail.KeyLock;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.proto.kv.Error;
@@ -15,20 +13,18 @@ import java.util.function.Supplier;
  * builds one status between two batches, however many calls there are. Thread-safe.
  */
 final class StatusCalls {
-  private record Call(LoopObserver<StatusResponse> observer, Proof caller, boolean wantsTerms) {}
+  private record Call(LoopObserver<StatusResponse> observer, boolean wantsTerms) {}
 
   private final Supplier<KvStateMachine> machine;
-  private final Supplier<List<KeyLock>> keyLocks;
   private List<Call> waiting = new ArrayList<>();
 
-  StatusCalls(Supplier<KvStateMachine> machine, Supplier<List<KeyLock>> keyLocks) {
+  StatusCalls(Supplier<KvStateMachine> machine) {
     this.machine = machine;
-    this.keyLocks = keyLocks;
   }
 
   /** Adds a call; returns true if it is the first one, which must ask for the status. */
-  synchronized boolean add(LoopObserver<StatusResponse> call, Proof caller, boolean wantsTerms) {
-    waiting.add(new Call(call, caller, wantsTerms));
+  synchronized boolean add(LoopObserver<StatusResponse> call, boolean wantsTerms) {
+    waiting.add(new Call(call, wantsTerms));
     return waiting.size() == 1;
   }
 
@@ -42,18 +38,7 @@ final class StatusCalls {
     List<Call> calls = take();
     StatusResponse withTerms =
         calls.stream().anyMatch(Call::wantsTerms) ? withTerms(status) : status;
-    KvStateMachine state = machine.get();
-    List<byte[]> mixed =
-        MixedLocks.among(keyLocks.get(), state.ownership(), System.currentTimeMillis());
-    for (Call call : calls) {
-      call.observer.answer(
-          ValueProofs.addedTo(
-              call.wantsTerms ? withTerms : status,
-              "mixed-locks",
-              mixed,
-              state.policy(),
-              call.caller));
-    }
+    calls.forEach(call -> call.observer.answer(call.wantsTerms ? withTerms : status));
   }
 
   private StatusResponse withTerms(StatusResponse status) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdTurns implements QueueKeys.Listener {
   /** The leader makes a check every second while there are claims. */
-  public static final int CLAIM_CHECKS = 3;
+  static final int CLAIM_CHECKS = 3;
 
   private final Fences fences;
   private final Locks locks;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks {
   /** The holder of a lock while it is the turn of etcd's clients. */
-  public static final String ETCD_HOLDER = "a client of etcd, with a key NAME/LEASE";
+  static final String ETCD_HOLDER = "a client of etcd, with a key NAME/LEASE";
 
   private final StateHash hash;
   private final Leases leases;
