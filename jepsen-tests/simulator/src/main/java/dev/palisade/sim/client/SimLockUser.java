@@ -322,7 +322,19 @@ public final class SimLockUser {
       watcher.granted(tenure.lock(), token);
     }
     holders.granted(tenure.lock(), isExclusive, tenure.lease, tenure.ticket, token);
+    if (!isExclusive && Rng.of(world.seed(), "protected locks").chance(0.5)) {
+      protect(tenure.lock());
+    }
     work(tenure, 1 + rng.below(6));
+  }
+
+  /** From now on, only holders of permits may write below their lock, and readers may not. */
+  private void protect(String lock) {
+    ByteString prefix = ByteString.copyFromUtf8(lock + "/");
+    send(
+        Call.Kind.MUTATION,
+        operation -> operation.getProtectBuilder().setPrefix(prefix).setFence(lock),
+        _ -> {});
   }
 
   /** Writes with the token, even if the lease may have ended; the store must refuse such writes. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.proto.kv.AccessRange;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
@@ -71,6 +72,9 @@ public final class Administrator {
       if (workload.reusesValues()) {
         workload.repeat(3 * Workload.SECOND, this::requireRevision);
       }
+      if (Rng.of(workload.world().seed(), "replaced protections").chance(0.25)) {
+        workload.repeat(2 * Workload.SECOND, this::replaceProtection);
+      }
       renewLogins();
       return;
     }
@@ -118,6 +122,24 @@ public final class Administrator {
                 .setPrefix(Messages.bytes(Workload.prefixOf(Workload.KEY_LOCK)))
                 .setRevisionLockKey(Messages.bytes(Workload.KEY_LOCK)),
         _ -> {});
+  }
+
+  /** Protects a prefix above the lock of one key: usually by that lock, sometimes by a fence. */
+  private void replaceProtection() {
+    String fence = Workload.FENCES.getFirst();
+    ProtectRequest.Builder replace =
+        ProtectRequest.newBuilder()
+            .setPrefix(Messages.bytes(Workload.KEY_LOCK.substring(0, 1)))
+            .setReplace(true);
+    if (rng.chance(0.8)) {
+      replace.setLockKey(Messages.bytes(Workload.KEY_LOCK));
+    } else {
+      replace.setFence(fence);
+    }
+    if (rng.chance(0.5)) {
+      replace.addGuardsBuilder().setFence(fence).setToken(workload.tokenOf(fence).token());
+    }
+    client.change(call -> call.setProtect(replace), _ -> {});
   }
 
   private void compact() {

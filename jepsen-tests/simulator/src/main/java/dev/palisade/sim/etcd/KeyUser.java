@@ -62,6 +62,9 @@ final class KeyUser {
     if (workload.reusesValues()) {
       workload.repeat(500 * Workload.MILLI, this::takeTurn);
     }
+    if (Rng.of(workload.world().seed(), "overwritten locks").chance(0.25)) {
+      workload.repeat(1_000 * Workload.MILLI, this::overwriteLock);
+    }
     if (Rng.of(workload.world().seed(), "rival recipes").chance(0.25)) {
       workload.repeat(1_000 * Workload.MILLI, () -> takeLock(rng.pick(RIVALS) + rng.below(2)));
     }
@@ -248,6 +251,16 @@ final class KeyUser {
         Messages.put(Workload.KEY_LOCK + suffix, workload.newValue(), session.lease()),
         client.anyTokens(),
         _ -> list(Workload.KEY_LOCK));
+  }
+
+  /** Takes the lock of one key from its holder, whose create revision stays. */
+  private void overwriteLock() {
+    client.call(
+        KVGrpc.getPutMethod(),
+        Messages.put(Workload.KEY_LOCK, workload.newValue(), session.lease()).getRequestPut(),
+        List.of(),
+        _ -> list(Workload.KEY_LOCK),
+        _ -> {});
   }
 
   /** Locks under the same name in every turn, unlocks soon, and writes early or late. */

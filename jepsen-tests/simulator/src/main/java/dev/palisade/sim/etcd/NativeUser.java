@@ -48,7 +48,8 @@ final class NativeUser {
       return;
     }
     switch (rng.below(10)) {
-      case 0, 1 -> operation.getGrantBuilder().setFence(fence).setHolderBytes(value);
+      case 0 -> operation.getGrantBuilder().setFence(fence).setHolderBytes(value);
+      case 1 -> operation.getGrantBuilder().setFence(fence).setHolderBytes(value).setForce(true);
       case 2 -> operation.getReleaseBuilder().setGuard(token);
       case 3 -> operation.getDeleteBuilder().setKey(key).addAllGuards(guards);
       case 4, 5, 6 -> operation.setTxn(transaction(value).addAllGuards(guards));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,14 @@ public final class OwnershipOracle {
             "entry %d takes effect with the stale %s".formatted(entry.index(), token));
       }
     }
+    for (String fence : effects.plainGrants) {
+      Holder holder = holders.get(fence);
+      if (isStrict(entry) && holder != null && holder.lease != 0) {
+        throw new Violation(
+            Oracle.OWNERSHIP,
+            "entry %d takes lock %s from its holder without force".formatted(entry.index(), fence));
+      }
+    }
     entry.changedKeys().forEach(key -> requireOwner(key, entry, effects));
     effects.updates.forEach(Runnable::run);
     holders.values().removeIf(holder -> entry.endedLeases().contains(holder.lease));
@@ -117,10 +126,11 @@ public final class OwnershipOracle {
       case LockKeys keys -> {
         String lock = text(keys.key());
         Pair holder = holderOf(lock, entry);
-        yield isKeyOf(lock, key)
+        boolean needsRevision = keys.requiresRevision() || isStrict(entry);
+        yield isExempt(lock, key, entry)
             || (holder != null
-                && (!keys.requiresRevision() || isOfTurn(entry.after().get(key), holder))
-                && shown.stream().anyMatch(each -> names(each, holder, lock)));
+                && (!needsRevision || isOfTurn(entry.after().get(key), holder))
+                && shown.stream().anyMatch(each -> names(each, holder, lock, isStrict(entry))));
       }
     };
   }
@@ -164,12 +174,30 @@ public final class OwnershipOracle {
     return turn == null || turn == holder.createRevision();
   }
 
+  private static boolean isStrict(Transition entry) {
+    return entry.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+  }
+
+  /** Whether a key could hold the lock, both before and after the entry, as far as it exists. */
+  private static boolean isExempt(String lock, String key, Transition entry) {
+    if (!isKeyOf(lock, key) || key.equals(lock) || !isStrict(entry)) {
+      return isKeyOf(lock, key);
+    }
+    return key.substring(lock.length()).matches("/+[^/]*")
+        && Stream.of(entry.before(), entry.after())
+            .allMatch(state -> !(state.get(key) instanceof Pair pair) || pair.lease() != 0);
+  }
+
   private static boolean isKeyOf(String lock, String key) {
     return key.equals(lock) || key.startsWith(lock + "/");
   }
 
-  /** Whether the condition holds for this holder, and for none before it unless values repeat. */
-  private static boolean names(Condition condition, Pair holder, String lock) {
+  /**
+   * Whether the condition holds for this holder, and for none before it.
+   *
+   * @param isStrict otherwise it assumes that no value repeats, and that no lock is overwritten
+   */
+  private static boolean names(Condition condition, Pair holder, String lock, boolean isStrict) {
     if (!(condition instanceof Condition.OfKeys compare)
         || compare.operator() != Condition.Operator.EQUAL
         || !text(compare.keys().from()).equals(holder.key())) {
@@ -177,12 +205,17 @@ public final class OwnershipOracle {
     }
     return switch (compare) {
       case Condition.Value value ->
-          holder.key().equals(lock)
+          !isStrict
+              && holder.key().equals(lock)
               && !holder.value().isEmpty()
               && text(value.value()).equals(holder.value());
       case Condition.Number number ->
           switch (number.field()) {
-            case CREATE_REVISION -> number.number() == holder.createRevision();
+            case CREATE_REVISION ->
+                number.number() == holder.createRevision()
+                    && !(isStrict
+                        && holder.key().equals(lock)
+                        && holder.modRevision() != holder.createRevision());
             case MOD_REVISION -> number.number() == holder.modRevision();
             case VERSION, LEASE -> false;
           };
@@ -203,6 +236,9 @@ public final class OwnershipOracle {
     /** Its changes of holders and protections. */
     final List<Runnable> updates = new ArrayList<>();
 
+    /** The fences that it grants without a lease, and without force. */
+    final List<String> plainGrants = new ArrayList<>();
+
     boolean endsLeases;
 
     void add(Command command, Outcome outcome) {
@@ -211,8 +247,12 @@ public final class OwnershipOracle {
         case Command.Delete delete -> writes.add(new Write(delete.range(), carry(delete.guards())));
         case Command.Txn txn ->
             add(txn.root(), ((Outcome.TxnDone) outcome).root(), carry(txn.guards()));
-        case Command.Grant grant ->
-            take(grant.fence(), new Holder(((Outcome.Granted) outcome).token(), 0, 0));
+        case Command.Grant grant -> {
+          if (!grant.force()) {
+            plainGrants.add(grant.fence());
+          }
+          take(grant.fence(), new Holder(((Outcome.Granted) outcome).token(), 0, 0));
+        }
         case Command.Acquire acquire -> {
           if (outcome instanceof Outcome.Acquired got && got.token() != 0) {
             take(acquire.lock(), new Holder(got.token(), acquire.lease(), got.ticket()));
@@ -275,8 +315,12 @@ public final class OwnershipOracle {
         case Step.Put put -> write(put.key(), shown);
         case Step.Delete delete -> writes.add(new Write(delete.range(), shown));
         case Step.Get _, Step.Range _, Step.GetFence _ -> {}
-        case Step.TakeFence take ->
-            take(take.fence(), new Holder(((StepResult.Fence) result).token(), take.lease(), 0));
+        case Step.TakeFence take -> {
+          if (take.lease() == 0) {
+            plainGrants.add(take.fence());
+          }
+          take(take.fence(), new Holder(((StepResult.Fence) result).token(), take.lease(), 0));
+        }
         case Step.ReleaseFence(var token) -> release(token);
         case Step.Choice choice -> {
           StepResult.Chosen chosen = (StepResult.Chosen) result;

@@ -162,7 +162,13 @@ class HoldingCommandsIT {
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FENCED);
     assertThat(refused.err()).contains("fence 'l2' is not free", "held by 'first'");
 
-    String taken = ok("fence", "grant", "l2", "--holder", "operator").out().strip();
+    Run plain = run("fence", "grant", "l2");
+    assertThat(plain.exitCode()).isEqualTo(ExitCode.FENCED);
+    assertThat(plain.err()).contains("held by 'first'");
+    assertThat(run("fence", "grant", "l2", "--force", "--if-free").exitCode())
+        .isEqualTo(ExitCode.USAGE);
+
+    String taken = ok("fence", "grant", "l2", "--force", "--holder", "operator").out().strip();
     Run ended = lock.get(30, TimeUnit.SECONDS);
     assertThat(ended.exitCode()).isEqualTo(ExitCode.FENCED);
     assertThat(ended.err()).contains("lock 'l2' was lost (TAKEN); ended the command");
