@@ -91,6 +91,7 @@ public final class AcquireOptions {
 
   /**
    * Shares the lock with other holders that use this option: the read lock of a read-write lock.
+   * Its token proves no write below a protected prefix.
    */
   public AcquireOptions shared() {
     return new AcquireOptions(

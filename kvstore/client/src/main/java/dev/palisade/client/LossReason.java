@@ -12,7 +12,9 @@ public enum LossReason {
   PROBE_FAILED,
   /** The store has ended the lease, because it expired or was revoked. */
   ENDED,
-  /** Somebody took the lock away with {@link Fences#grant}, or deleted the key of an etcd lock. */
+  /**
+   * Somebody took the lock away with {@link Fences#forceGrant}, or deleted the key of an etcd lock.
+   */
   TAKEN,
   /** The client was closed. */
   CLIENT_CLOSED,

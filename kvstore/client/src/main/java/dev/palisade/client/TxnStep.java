@@ -102,9 +102,9 @@ public final class TxnStep {
   }
 
   /**
-   * Grants a token, as {@link Fences#grant} does; {@link Txn#ifFree} spares a holder. The writes of
-   * this transaction do not carry the new token. A transaction may grant one token, of a fence that
-   * it does not release. Gives a {@link FenceResult}.
+   * Grants a token, as {@link Fences#grant} does; {@link Txn#ifFree} spares another grant. The
+   * writes of this transaction do not carry the new token. A transaction may grant one token, of a
+   * fence that it does not release. Gives a {@link FenceResult}.
    */
   public static TxnStep grantFence(String fence, String holder) {
     return grant(fence, holder, WriteOptions.none());

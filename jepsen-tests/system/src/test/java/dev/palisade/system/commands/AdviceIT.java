@@ -8,6 +8,7 @@ import dev.palisade.cli.Run;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.UnguardedException;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
@@ -38,10 +39,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock(ProcessCluster.SHARED)
 class AdviceIT {
   private static final Pattern STATEMENT =
-      Pattern.compile("token \\d+ is held by .*|never look it up before a write");
+      Pattern.compile(
+          "token \\d+ is held by .*|never look it up before a write|the token of a shared lock proves no write");
   private static final Pattern SHOW_OWN_PROOF =
       Pattern.compile(
-          "(give|add --fence|write in a transaction) .* that your own .* returned before this work began(, or stop this work)?");
+          "((give|add --fence|write in a transaction) .* that your own .* returned before this work began|if the lock .* overwritten, compare the mod revision of your own put)(, or stop this work)?");
   private static final Pattern STOP =
       Pattern.compile(
           "(if you have none, or it fails, )?stop this work(, and drop its results)?|begin no work until .* it is free");
@@ -165,6 +167,23 @@ class AdviceIT {
   }
 
   @Test
+  void aWriteThatDoesNotProveAnOverwrittenLock() {
+    client.fences().protectByLock(prefix, name);
+    long own = client.put(name, "a").revision();
+    long successor = client.put(name, "b").revision();
+    Runnable withOwnProof =
+        () -> {
+          assertThat(catchThrowable(() -> writeIfCreatedAt(own)))
+              .isInstanceOf(UnguardedException.class);
+          writeIfModifiedAt(own);
+        };
+
+    assertStops(
+        new Worker(withOwnProof, () -> writeIfModifiedAt(successor)), refusalsOfPlainPuts());
+    client.fences().unprotect(prefix);
+  }
+
+  @Test
   void adviceToGetANewTokenWouldBeFound() {
     FenceToken own = client.fences().grant(name, "a");
     client.fences().grant(name, "b");
@@ -199,6 +218,10 @@ class AdviceIT {
 
   private void writeIfCreatedAt(long revision) {
     client.txn().ifCreateRevisionEquals(name, revision).thenPut(key, "late").commit();
+  }
+
+  private void writeIfModifiedAt(long revision) {
+    client.txn().ifModRevisionEquals(name, revision).thenPut(key, "late").commit();
   }
 
   private String command(String... words) {

@@ -102,6 +102,8 @@ class EtcdFencesTest {
     assertThat(look("leased")).containsExactly(shown("leased", "a", token));
     assertThat(errorOf(() -> kv.put(put(keyOf("leased"), "b").setLease(grantLease()).build())))
         .startsWith("FAILED_PRECONDITION palisade: fenced: fence 'leased' is held");
+    assertThat(errorOf(() -> take("leased", "without a lease")))
+        .startsWith("FAILED_PRECONDITION palisade: fenced: fence 'leased' is held");
 
     leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
 
