@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record Entry(
     EntryId id, EntryKind kind, long hlc, ByteBuffer payload, @Nullable Origin origin) {
+  /** The first byte of a gap. On disk: never change. */
+  private static final byte GAP = 1;
+
+  private static final int GAP_BYTES = 1 + Long.BYTES;
+
   /** An entry without an origin. */
   public Entry(EntryId id, EntryKind kind, long hlc, ByteBuffer payload) {
     this(id, kind, hlc, payload, null);
@@ -29,5 +34,19 @@ public record Entry(
     return kind == EntryKind.NO_OP && payload.remaining() == Long.BYTES
         ? OptionalLong.of(payload.duplicate().getLong())
         : OptionalLong.empty();
+  }
+
+  /** The majority's time, if the entry is a gap; see {@link StateMachine#needsGaps}. */
+  public OptionalLong gapMillis() {
+    return kind == EntryKind.NO_OP
+            && payload.remaining() == GAP_BYTES
+            && payload.get(payload.position()) == GAP
+        ? OptionalLong.of(payload.getLong(payload.position() + 1))
+        : OptionalLong.empty();
+  }
+
+  /** The payload of a {@link EntryKind#NO_OP} with these {@link #gapMillis}. */
+  public static ByteBuffer gap(long wallMillis) {
+    return ByteBuffer.allocate(GAP_BYTES).put(0, GAP).putLong(1, wallMillis);
   }
 }

@@ -6,8 +6,8 @@ package dev.palisade.raft;
  */
 public enum EntryKind {
   /**
-   * Empty, but for {@link Entry#wallMillis}. A leader's first entry is one, so that it can commit
-   * in its own term. Later ones exist only for their timestamp.
+   * Empty, but for {@link Entry#wallMillis} or {@link Entry#gapMillis}. A leader's first entry is
+   * one, so that it can commit in its own term. Later ones exist only for their time.
    */
   NO_OP(0),
   /** A command of the state machine. */

@@ -32,6 +32,15 @@ public interface StateMachine<R> {
   }
 
   /**
+   * Whether it gives out numbers that must not repeat, even if replicas start on older copies of
+   * their folders. If so, a leader writes an entry with {@link Entry#gapMillis} wherever another
+   * history may have gone further.
+   */
+  default boolean needsGaps() {
+    return false;
+  }
+
+  /**
    * The hash of the state. It is equal on replicas that have applied the same entries, and on no
    * others. Empty if this state machine keeps no hash; then replicas do not compare their states.
    */

@@ -137,6 +137,11 @@ public final class HybridClock {
     agreedOriginMillis = OptionalLong.of(originMillis);
   }
 
+  /** Whether {@link #agree} was called. */
+  public synchronized boolean knowsMajorityTime() {
+    return agreedOriginMillis.isPresent();
+  }
+
   /** The wall clock, or the majority's time while the wall clock is quarantined. */
   public synchronized long wallMillis() {
     long millis = time.wallMillis();

@@ -80,6 +80,12 @@ public sealed interface Event {
    */
   record PeerGone(NodeId peer) implements Event {}
 
+  /** A process of this replica has connected for the first time, before any of its messages. */
+  record PeerRestarted(NodeId peer) implements Event {}
+
+  /** The proposal that was just accepted is the gap that {@link RaftCore#gapNeed} asked for. */
+  record GapProposed() implements Event {}
+
   /** Transfer leadership to this voter. */
   record TransferRequested(NodeId to) implements Event {}
 

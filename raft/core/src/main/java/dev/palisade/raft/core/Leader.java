@@ -27,6 +27,7 @@ final class Leader implements Role {
   private final MembershipChanges changes;
   private final SlowDisk disk;
   private final OutdatedPeers outdated;
+  private final LeaderGaps gaps;
   private final long firstIndexOfTerm;
   private String whyItEnded = "another node began a later term";
   private @Nullable LeadershipTransfer transfer;
@@ -43,6 +44,7 @@ final class Leader implements Role {
     changes = new MembershipChanges(state, peers);
     disk = new SlowDisk(state, peers);
     outdated = new OutdatedPeers(state, peers);
+    gaps = new LeaderGaps(state);
     firstIndexOfTerm = state.log().lastIndex() + 1;
     heartbeatDueNanos = state.nowNanos() + state.config().timeouts().heartbeatNanos();
     changes.feedMembers(firstIndexOfTerm);
@@ -152,7 +154,23 @@ final class Leader implements Role {
     }
   }
 
+  GapNeed gapNeed(long nowNanos) {
+    return gaps.need(nowNanos, heartbeatDueNanos);
+  }
+
   // Events.
+
+  void gapProposed() {
+    gaps.proposed();
+  }
+
+  /** Calls wait for the next round of heartbeats, so it begins at once. */
+  void peerRestarted(NodeId peer) {
+    if (state.membership().isVoter(peer)) {
+      gaps.restarted(peer, round);
+      heartbeatDueNanos = Math.min(heartbeatDueNanos, state.nowNanos());
+    }
+  }
 
   @Override
   public Role answered(NodeId from, Message.Answer answer) {
@@ -187,6 +205,7 @@ final class Leader implements Role {
       case Message.HeartbeatReply reply -> {
         peer.answered(reply);
         changes.heardOf(peer);
+        gaps.answered(this::answeredRoundOf);
         noteConfirmedRound();
         askForReads();
         continueTransfer(from);
@@ -218,6 +237,7 @@ final class Leader implements Role {
   @Override
   public Role timePassed() {
     long now = state.nowNanos();
+    gaps.timePassed(heartbeatDueNanos);
     excuse(state.standstillNanos(heartbeatDueNanos));
     if (now >= contactDeadlineNanos()) {
       long millis = state.electionNanos() / 1_000_000;

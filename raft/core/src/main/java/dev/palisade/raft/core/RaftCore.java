@@ -5,6 +5,7 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One replica of the Raft algorithm (Ongaro 2014) as a pure state machine: an event goes in,
@@ -207,6 +208,11 @@ public final class RaftCore {
     return state.commitIndex();
   }
 
+  /** Whether this replica leads, and must write a gap before it proposes further calls. */
+  public GapNeed gapNeed(long nowNanos) {
+    return role instanceof Leader leader ? leader.gapNeed(nowNanos) : GapNeed.NONE;
+  }
+
   private Role next(Event event) {
     return switch (event) {
       case Event.Started() -> started();
@@ -266,6 +272,8 @@ public final class RaftCore {
         }
         yield role;
       }
+      case Event.PeerRestarted(var peer) -> ifLeading(leader -> leader.peerRestarted(peer));
+      case Event.GapProposed() -> ifLeading(Leader::gapProposed);
       case Event.Contradicted(var from, var entry) ->
           inSameRole(() -> state.divergence().foundOtherContent(from, entry, role));
       case Event.TimePassed() -> role.timePassed();
@@ -274,6 +282,13 @@ public final class RaftCore {
 
   private Role inSameRole(Runnable change) {
     change.run();
+    return role;
+  }
+
+  private Role ifLeading(Consumer<Leader> change) {
+    if (role instanceof Leader leader) {
+      change.accept(leader);
+    }
     return role;
   }
 

@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica;
 
+import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.FeatureLevel;
@@ -16,6 +17,7 @@ import dev.palisade.raft.core.Effect.Outcome;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Event;
+import dev.palisade.raft.core.GapNeed;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.core.RaftCore;
 import dev.palisade.raft.core.Status;
@@ -64,6 +66,7 @@ final class CoreDriver<R> {
   private final EntryMaker entries;
   private final StateComparer audit;
   private final FeatureLevels levels;
+  private final GapProposals gaps;
   private final PendingReads reads = new PendingReads();
   private final OperatorRequests requests = new OperatorRequests();
   private final StageTimes stages;
@@ -123,6 +126,7 @@ final class CoreDriver<R> {
     entries = new EntryMaker(wal, clock, parts.stateMachine().needsWallClock());
     audit = new StateComparer(self, parts.compareEveryNanos(), this::proposeOwn, listener);
     levels = new FeatureLevels(self, parts.featureLevel());
+    gaps = new GapProposals(core, clock, parts.stateMachine().needsGaps());
     stages =
         new StageTimes(self, time, logWriter.times(), new TracedEntries(self, transport, listener));
     appliedTold = applier.appliedIndex();
@@ -220,6 +224,7 @@ final class CoreDriver<R> {
     worked |= audit();
     worked |= raiseFeatureLevel();
     worked |= proposeWallClock();
+    worked |= proposeGap();
     worked |= proposeWaiting();
     worked |= askWaitingReads();
     worked |= proposeFloor();
@@ -286,6 +291,11 @@ final class CoreDriver<R> {
       case Inbox.Input.Traced(var entry) -> stages.follow(entry);
       case Inbox.Input.Gone(var peer) -> step(new Event.PeerGone(peer));
       case Inbox.Input.Supports(var node, var level) -> levels.supports(node, level, membership);
+      case Inbox.Input.Connected(var peer, var run) -> {
+        if (gaps.isNewRun(peer, run)) {
+          step(new Event.PeerRestarted(peer));
+        }
+      }
       case Inbox.Input.Reported(var by, var report) -> reported(by, report);
     }
   }
@@ -364,10 +374,26 @@ final class CoreDriver<R> {
     return true;
   }
 
+  /** It tries again each turn while this is refused. */
+  private boolean proposeGap() {
+    if (gaps.need(time.monotonicNanos()) != GapNeed.DUE) {
+      return false;
+    }
+    long stamped = entries.lastStamped();
+    proposeNoOp(Entry.gap(clock.wallMillis()));
+    if (entries.lastStamped() <= stamped) {
+      return false;
+    }
+    gaps.proposed(time.monotonicNanos());
+    step(new Event.GapProposed());
+    return true;
+  }
+
   private boolean proposeWaiting() {
     if (!inbox.hasCalls()
         || holdsEntries()
-        || !proposing.allows(inbox.fillsProposal(), core.commitIndex(), time.monotonicNanos())) {
+        || !proposing.allows(inbox.fillsProposal(), core.commitIndex(), time.monotonicNanos())
+        || gaps.need(time.monotonicNanos()) != GapNeed.NONE) {
       return false;
     }
     List<PendingProposal<R>> calls = inbox.takeCalls(time.monotonicNanos());
@@ -564,6 +590,9 @@ final class CoreDriver<R> {
     status = core.status(); // A listener that asks for the status must see the change there too.
     audit.leads(leads, time.monotonicNanos());
     applier.leaderChanged();
+    if (change.leader() != null) {
+      gaps.leaderKnown(time.monotonicNanos());
+    }
     if (leads) {
       // New timestamps must be higher than all in its log, including those that it once refused to
       // merge, and those that it issued itself and lost in a power failure.
@@ -576,6 +605,7 @@ final class CoreDriver<R> {
       pending.leadershipLost(status.commitIndex());
       stages.leadershipLost();
       proposing.leadershipLost();
+      gaps.leadershipLost();
     }
     listener.roleChanged(change);
   }

@@ -42,6 +42,8 @@ final class Inbox<R> {
 
     record Supports(NodeId node, int level) implements Input {}
 
+    record Connected(NodeId peer, long run) implements Input {}
+
     record Reported(NodeId by, StateReport report) implements Input {}
 
     record Gone(NodeId peer) implements Input {}
@@ -103,6 +105,11 @@ final class Inbox<R> {
 
   void supports(NodeId node, int level) {
     addOfPeer(new Input.Supports(node, level));
+  }
+
+  /** Never dropped, since the peer's later messages may pass. */
+  void connected(NodeId peer, long run) {
+    add(new Input.Connected(peer, run));
   }
 
   void reported(NodeId by, StateReport report) {
@@ -224,6 +231,7 @@ final class Inbox<R> {
       case Input.Supports(var node, _) -> node.value();
       case Input.Reported(var by, _) -> by.value();
       case Input.Gone(var peer) -> peer.value();
+      case Input.Connected(var peer, _) -> peer.value();
       case Input.Traced _, Input.Persisted _, Input.Transfer _, Input.Change _, Input.Snapshots _ ->
           0;
     };
@@ -236,7 +244,12 @@ final class Inbox<R> {
           MESSAGE_BYTES + (long) HEAP_OF_MEMBERSHIP * offered.membership().payloadBytes();
       case Input.Incoming(_, _, var entries) -> MESSAGE_BYTES + entries.ids().totalStoredBytes();
       case Input.Reported _, Input.Supports _, Input.Gone _, Input.Traced _ -> MESSAGE_BYTES;
-      case Input.Persisted _, Input.Transfer _, Input.Change _, Input.Snapshots _ -> 0;
+      case Input.Persisted _,
+          Input.Transfer _,
+          Input.Change _,
+          Input.Snapshots _,
+          Input.Connected _ ->
+          0;
     };
   }
 

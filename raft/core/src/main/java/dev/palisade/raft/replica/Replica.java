@@ -295,6 +295,15 @@ public final class Replica<R> {
     driver.restrain(restraint);
   }
 
+  /**
+   * A peer has connected. Call this before you pass on a message of that connection.
+   *
+   * @param run differs after each start of the peer
+   */
+  public void connected(NodeId peer, long run) {
+    inbox.connected(peer, run);
+  }
+
   /** A peer reports the highest feature level that it supports. */
   public void supports(NodeId node, int level) {
     inbox.supports(node, level);

@@ -531,6 +531,11 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     @Override
+    public void connected(NodeId peer, long run) {
+      replica.connected(peer, run);
+    }
+
+    @Override
     public void calledByOtherCluster(String address, boolean isCertified) {
       otherClusters.accept(address, isCertified);
     }

@@ -25,6 +25,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +144,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             addresses.own(),
             security.rules().own(),
             addresses.featureLevel(),
-            () -> folder);
+            () -> folder,
+            new SecureRandom().nextLong());
     shared =
         new PeerLink.Shared(
             identity, wal, timer, catchUp, endedPeers::suspect, LinkAttempts.GREETING_MILLIS);

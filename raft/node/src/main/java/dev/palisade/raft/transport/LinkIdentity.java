@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheme what it speaks there
  * @param featureLevel the highest level that this program supports
  * @param folder the id of this node's data folder
+ * @param run random, and new with each start
  */
 record LinkIdentity(
     long clusterId,
@@ -20,7 +21,8 @@ record LinkIdentity(
     String address,
     PeerScheme scheme,
     int featureLevel,
-    LongSupplier folder) {
+    LongSupplier folder,
+    long run) {
   /** Version of the peer protocol; it rises with each incompatible change. */
   private static final int PROTOCOL = 1;
 
@@ -38,6 +40,7 @@ record LinkIdentity(
         .setListensWithTls(scheme == PeerScheme.HTTPS)
         .setFeatureLevel(featureLevel)
         .setFolder(folder.getAsLong())
+        .setRun(run)
         .build();
   }
 

@@ -41,6 +41,9 @@ public interface PeerListener {
   /** A peer connected; it supports feature levels up to this one. */
   default void supports(NodeId peer, int level) {}
 
+  /** A peer connected; the number is new with each of its starts. */
+  default void connected(NodeId peer, long run) {}
+
   /** A node of another cluster, which claims this address, takes this one for its peer. */
   default void calledByOtherCluster(String address, boolean isCertified) {}
 

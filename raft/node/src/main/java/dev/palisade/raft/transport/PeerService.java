@@ -235,6 +235,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       streams.greeted(peer, close);
       int level = Math.max(FeatureLevel.OLDEST, first.getHello().getFeatureLevel());
       listener.supports(peer, level);
+      listener.connected(peer, first.getHello().getRun());
       synchronized (answers) {
         if (!closed) {
           answers.onNext(identity.helloTo(first.getHello().getFrom()));

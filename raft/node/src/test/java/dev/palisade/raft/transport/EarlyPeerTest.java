@@ -165,7 +165,7 @@ class EarlyPeerTest {
 
     StreamOfPeer() {
       frames.onNext(
-          new LinkIdentity(CLUSTER, PEER, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER)
+          new LinkIdentity(CLUSTER, PEER, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1)
               .helloTo(SELF.value()));
     }
 

@@ -13,9 +13,10 @@ class LinkIdentityTest {
   void aLinkBeginsOnlyWithAHelloOfThisProtocolToThisNode() {
     LinkIdentity self =
         new LinkIdentity(
-            7, new NodeId(1), "one:1", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER);
+            7, new NodeId(1), "one:1", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1);
     Hello hello =
-        new LinkIdentity(7, new NodeId(2), "two:1", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER)
+        new LinkIdentity(
+                7, new NodeId(2), "two:1", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1)
             .greeting(1);
 
     assertThat(self.defectOf(hello)).isNull();

@@ -271,7 +271,7 @@ class PeerLinkTest {
 
   private PeerLink link(ManagedChannel channel) {
     LinkIdentity identity =
-        new LinkIdentity(CLUSTER, SELF, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER);
+        new LinkIdentity(CLUSTER, SELF, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1);
     PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, 2_000);
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }

@@ -98,7 +98,7 @@ class SnapshotLinkTest {
         new SnapshotLink(
             TWO,
             channel,
-            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER));
+            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       link.send(new SnapshotMessage.AskParts("lost"));
       Awaitility.await("the failure")
@@ -123,7 +123,7 @@ class SnapshotLinkTest {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build();
     LinkIdentity identity =
-        new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER);
+        new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1);
     try (SnapshotLink link = new SnapshotLink(TWO, channel, identity);
         Node two = new Node(TWO, CLUSTER, ONE, port)) {
       FutureTask<Server> sending =
@@ -155,7 +155,7 @@ class SnapshotLinkTest {
         new SnapshotLink(
             TWO,
             channel,
-            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER));
+            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       Server server = two.listen(port);
       for (int i = 0; i < 20; i++) {
