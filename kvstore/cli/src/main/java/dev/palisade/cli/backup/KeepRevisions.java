@@ -32,7 +32,7 @@ final class KeepRevisions {
 
   Continuation continuation() {
     if (jump == null) {
-      return kept ? Continuation.SAME_EPOCH : Continuation.NEW_EPOCH;
+      return kept ? Continuation.KEPT_REVISIONS : Continuation.NEW_EPOCH;
     }
     if (kept) {
       throw new CommandFailed(ExitCode.USAGE, "give --keep-revisions or --revision-jump, not both");
@@ -44,14 +44,6 @@ final class KeepRevisions {
           throw new CommandFailed(
               ExitCode.USAGE, "invalid --revision-jump '" + jump + "'; expected small or large");
     };
-  }
-
-  /** The same for a file in etcd's format; etcd's own data goes on at its revision by default. */
-  Continuation continuationOfEtcd(boolean needsJump) {
-    if (needsJump) {
-      requireJump();
-    }
-    return jump == null && !needsJump ? Continuation.SAME_EPOCH : continuation();
   }
 
   /** For data that has left Palisade in etcd's format, which holds no live tokens. */

@@ -82,10 +82,6 @@ final class NewCluster {
     }
   }
 
-  NewCluster with(Continuation other) {
-    return new NewCluster(clusterId, self.value(), membersText, other);
-  }
-
   int size() {
     return membership.voters().size();
   }

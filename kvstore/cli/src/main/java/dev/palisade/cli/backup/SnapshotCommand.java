@@ -25,7 +25,6 @@ import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.migration.live.LiveCopy;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.store.Continuation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -327,7 +326,7 @@ public final class SnapshotCommand extends ParentCommand {
             + " revisions and fencing tokens start above all that the old one can have issued"
             + " since. The folder must be empty or not exist.",
         "",
-        "FILE may be a snapshot file of etcd 3.4 to 3.7. Data that was never in Palisade goes on at its revision, unless you give --revision-jump."
+        "FILE may be a snapshot file of etcd 3.4 to 3.7."
       })
   void restore(
       @Parameters(
@@ -430,13 +429,10 @@ public final class SnapshotCommand extends ParentCommand {
   private Restored fromEtcdFile(Path file, KeepRevisions revisions, NewCluster cluster, Path folder)
       throws IOException {
     try (EtcdFile etcd = new EtcdFile(file, options)) {
-      Continuation continuation = revisions.continuationOfEtcd(etcd.needsJump());
-      StateSummary state = cluster.with(continuation).node().restoreFrom(etcd::fill, folder);
-      if (continuation == Continuation.SAME_EPOCH && !revisions.isKept()) {
-        options.warn(
-            "if etcd or an earlier restore has gone beyond revision %d, revisions and tokens will repeat; then restore with --revision-jump small"
-                .formatted(state.revision()));
+      if (etcd.needsJump()) {
+        revisions.requireJump();
       }
+      StateSummary state = cluster.node().restoreFrom(etcd::fill, folder);
       return new Restored(
           state, Json.object().put("format", "etcd").put("revision", state.revision()));
     }

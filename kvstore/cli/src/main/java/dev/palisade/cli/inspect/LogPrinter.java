@@ -88,7 +88,7 @@ final class LogPrinter {
   private static String content(Entry entry) {
     try {
       return switch (entry.kind()) {
-        case EntryKind.NO_OP -> "no-op";
+        case EntryKind.NO_OP -> entry.gapMillis().isPresent() ? "gap" : "no-op";
         case EntryKind.STATE_MARK -> "state mark";
         case EntryKind.STATE_VERDICT -> "state verdict";
         case EntryKind.MEMBERSHIP -> MembershipCodec.decode(entry.payload().duplicate()).toString();

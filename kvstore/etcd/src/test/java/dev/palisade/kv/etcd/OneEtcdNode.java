@@ -25,6 +25,9 @@ import dev.palisade.kv.etcd.lock.EtcdLocks;
 import dev.palisade.kv.etcd.watch.EtcdWatches;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnRequest;
+import dev.palisade.proto.kv.TxnTakeFence;
 import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Effect.RoleName;
 import io.grpc.BindableService;
@@ -36,6 +39,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -176,6 +180,18 @@ public final class OneEtcdNode implements Scheduler {
       assertThat(millis).as("simulated milliseconds of waiting").isLessThan(PATIENCE_MILLIS);
       settle(TICK_MILLIS);
     }
+  }
+
+  /**
+   * Leaves the store's first gap, by a grant in a branch that does not run. Returns the gap's
+   * revision.
+   */
+  public long leaveGap() {
+    node.stepClock(Instant.parse("2027-01-01T00:00:00Z").toEpochMilli());
+    TxnOperation.Builder take =
+        TxnOperation.newBuilder().setTakeFence(TxnTakeFence.newBuilder().setFence("gap"));
+    run(Operation.newBuilder().setTxn(TxnRequest.newBuilder().setWhole(true).addFailure(take)));
+    return node.machine().revision();
   }
 
   /** From now on, the edge knows no leader. */

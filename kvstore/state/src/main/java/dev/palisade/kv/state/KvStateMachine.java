@@ -94,6 +94,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final Keyspace keyspace;
   private final RevisionLog log;
   private final Epochs epochs;
+  private final RevisionGaps gaps;
   private final TermStarts termStarts;
   private final ClockFaults clockFaults;
   private final RevisionHistory history;
@@ -163,6 +164,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
         new PieceWriter(store, sizes.pieceKeys(), () -> featureLevel() >= FeatureLevel.ANY_SIZE);
     keyspace = new Keyspace(store, hash, log, sizes, pieces);
     epochs = new Epochs(hash);
+    gaps = new RevisionGaps(position, epochs, log.recent());
     termStarts = new TermStarts(hash);
     clockFaults = new ClockFaults(hash);
     history = new RevisionHistory(store, position, epochs);
@@ -180,6 +182,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     executor = new CommandExecutor(position, versions, guarding, sessions, ownership, membership);
     reads = new Reads(store, fences, executor.liveTokens(), membership::featureLevel);
     epochs.load(store);
+    gaps.load(store);
     termStarts.load(store);
     clockFaults.load(store);
     fences.load();
@@ -223,6 +226,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   @Override
   public boolean needsWallClock() {
     return pendingJump == RevisionJump.SMALL || pendingJump == RevisionJump.LARGE;
+  }
+
+  @Override
+  public boolean needsGaps() {
+    return true;
   }
 
   /** The applying thread may ask also in the middle of a long entry. */
@@ -570,6 +578,10 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return featureLevel() >= FeatureLevel.SWEEP_IN_STEPS;
   }
 
+  private boolean leavesGaps() {
+    return featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+  }
+
   private void publishSweep() {
     sweptRevision = position.isSweeping() ? position.sweptRevision : Long.MAX_VALUE;
   }
@@ -600,6 +612,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       if (featureLevel() >= FeatureLevel.DRAINING) {
         epochs.identify(hlc, batch);
       }
+    } else if (entry.gapMillis().isPresent() && leavesGaps()) {
+      writeOut(); // The revisions of a batch follow each other.
+      gaps.leaveForLeader(entry.gapMillis().getAsLong(), hlc, batch);
     }
     if (featureLevel() >= FeatureLevel.ONE_HISTORY) {
       termStarts.note(entry, batch);
@@ -610,6 +625,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     position.appliedTerm = entry.id().term();
     if (sweepsInSteps() && outcome instanceof Outcome.Compacted && decoded.isCompaction()) {
       sweep.step(batch, bounds.sweptChanges());
+      epochs.joinGapsUpTo(position.sweptRevision, batch);
     } else if (position.isSweeping() && !sweepsInSteps()) {
       // Write the decision first, so that an interrupted sweep is noticed and continues.
       writeOut();
@@ -628,7 +644,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private void beginEpoch(RevisionJump jump, Entry entry, long hlc) {
     long wallMillis = entry.wallMillis().orElse(Hlc.millis(hlc));
     long first = jump.firstRevision(position, hlc, wallMillis);
-    position.revision = epochs.begin(first, position.revision, hlc, batch).firstRevision();
+    epochs.begin(new Epochs.Epoch(first, position.revision, hlc, true), batch);
+    position.revision = first;
     log.recent().jumpTo(position.revision);
     fences.endAll(position.revision, hlc);
     ownership.endPlaces();
@@ -645,6 +662,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   public void continueIn(Continuation continuation) {
     RevisionJump jump = continuation.jumpOf(featureLevel(), position.revision);
     pendingJump = jump;
+    gaps.omitNext(continuation == Continuation.KEPT_REVISIONS, batch);
     if (jump == RevisionJump.SMALL && featureLevel() < FeatureLevel.ONE_HISTORY) {
       membership.inherit(FeatureLevel.ONE_HISTORY, batch); // An older version would jump otherwise.
     }
@@ -656,7 +674,12 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     writeOut();
   }
 
-  /** The number of existing revisions up to this one; those that a restore skipped do not count. */
+  /** Whether a restore or a gap has skipped this revision. */
+  public boolean hasSkipped(long revision) {
+    return epochs.skipping(revision) != null;
+  }
+
+  /** The number of existing revisions up to this one; skipped ones do not count. Any thread. */
   public long ordinalOf(long revision) {
     return epochs.ordinalOf(revision);
   }
@@ -693,6 +716,10 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     }
     if (executor.readsRows(request.command()) || foreignLeases.readsRows(request, policy())) {
       writeOut();
+    }
+    if (leavesGaps() && gaps.isNeededBefore(request.command(), hlc)) {
+      writeOut(); // The revisions of a batch follow each other.
+      gaps.leaveForFirstToken(hlc, batch);
     }
     Request.Once once = request.once();
     return once == null

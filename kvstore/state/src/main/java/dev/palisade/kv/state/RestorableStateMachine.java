@@ -59,6 +59,11 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
   }
 
   @Override
+  public boolean needsGaps() {
+    return machine.needsGaps();
+  }
+
+  @Override
   public byte[] hash() {
     return machine.hash();
   }

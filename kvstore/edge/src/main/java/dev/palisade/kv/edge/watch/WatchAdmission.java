@@ -117,10 +117,14 @@ record WatchAdmission(
     return refusalIfSkipped(machine, fromRevision);
   }
 
-  /** The refusal if the revision before this one belongs to a history that a restore replaced. */
+  /**
+   * The refusal if the revision before this one belongs to a lost history. A header may show the
+   * revision of a jump itself, so a watch can start there.
+   */
   static @Nullable Error refusalIfSkipped(KvStateMachine machine, long fromRevision) {
     long before = Math.max(fromRevision - 1, 1);
-    boolean exists = machine.revisionOf(machine.ordinalOf(before)) == before;
-    return exists ? null : WireWatches.compacted(fromRevision, machine.revision());
+    return !machine.hasSkipped(before) || !machine.hasSkipped(before + 1)
+        ? null
+        : WireWatches.compacted(fromRevision, machine.revision());
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /** Describes watches for operators. Used in turns that serve clients only. */
@@ -25,6 +26,13 @@ final class WatchList {
 
   /** The node disconnects a client that does not read, often before an operator looks. */
   private final ArrayDeque<Ended> ended = new ArrayDeque<>();
+
+  /** Counts the revisions that exist, up to a given one. */
+  private final LongUnaryOperator ordinalOf;
+
+  WatchList(LongUnaryOperator ordinalOf) {
+    this.ordinalOf = ordinalOf;
+  }
 
   void ends(WatchStream stream, long position, long nowNanos) {
     stream.open().values().stream()
@@ -47,7 +55,7 @@ final class WatchList {
     return all;
   }
 
-  static SampledCall.Builder asCall(Watch watch) {
+  SampledCall.Builder asCall(Watch watch) {
     OpenWatch shown = describe(watch, 0);
     return LoadRecorder.describe(shown.getCaller(), "watch", shown.getKey(), shown.getRangeEnd());
   }
@@ -57,7 +65,7 @@ final class WatchList {
    *
    * @param position the newest revision that watches can have
    */
-  static List<OpenWatch> of(Collection<WatchStream> streams, long position, int most) {
+  List<OpenWatch> of(Collection<WatchStream> streams, long position, int most) {
     List<Watch> found = new ArrayList<>();
     watchesOf(streams.stream().filter(stream -> !stream.isCurrent()))
         .filter(watch -> behind(watch, position) > 0)
@@ -75,7 +83,7 @@ final class WatchList {
     return streams.flatMap(stream -> stream.open().values().stream());
   }
 
-  private static OpenWatch describe(Watch watch, long position) {
+  private OpenWatch describe(Watch watch, long position) {
     KeyRange range = watch.interest().range();
     byte[] end = range.toExclusive();
     ClientName caller = watch.stream().caller();
@@ -90,10 +98,14 @@ final class WatchList {
   }
 
   /** Watches that keep up share a position, and their own is older. */
-  private static long behind(Watch watch, long position) {
+  private long behind(Watch watch, long position) {
     return switch (watch.place()) {
       case STARTING, CURRENT, ENDED -> 0;
-      case READY, READING, BLOCKED -> Math.max(0, position + 1 - watch.next());
+      case READY, READING, BLOCKED ->
+          watch.next() > position
+              ? 0
+              : Math.max(
+                  1, ordinalOf.applyAsLong(position) - ordinalOf.applyAsLong(watch.next() - 1));
     };
   }
 }

@@ -20,7 +20,7 @@ final class WatchReading implements StoreReads.Read {
   private final LinkedHashMap<Watch, Error> refusals = new LinkedHashMap<>();
   private ChangeReader.@Nullable Part part;
   private long compactedRevision;
-  private boolean crossesRestore;
+  private boolean crossesJump;
 
   /** The view lacks the changes up to this revision. */
   private long lostRevision;
@@ -61,7 +61,7 @@ final class WatchReading implements StoreReads.Read {
       return false;
     }
     compactedRevision = machine.compactedRevision();
-    crossesRestore = machine.ordinalOf(newest) - machine.ordinalOf(before) != newest - before;
+    crossesJump = machine.ordinalOf(newest) - machine.ordinalOf(before) != newest - before;
     for (Watch watch : checked) {
       Error refusal = WatchAdmission.refusalOfToken(refusedReads, machine, watch);
       // A watch that started ahead of this node could not be checked then.
@@ -85,9 +85,9 @@ final class WatchReading implements StoreReads.Read {
     return Objects.requireNonNull(part);
   }
 
-  /** Whether a compaction or a restore may have taken revisions that a watch needs. */
+  /** Whether a compaction or a jump may have taken revisions that a watch needs. */
   boolean hasGap() {
-    return fromRevision <= lostRevision || crossesRestore;
+    return fromRevision <= lostRevision || crossesJump;
   }
 
   /** Why a watch cannot continue; null if it can. */

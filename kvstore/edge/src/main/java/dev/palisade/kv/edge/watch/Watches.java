@@ -66,7 +66,7 @@ public final class Watches {
 
   private final RefusedReads refusedReads;
   private final TimeSource time;
-  private final WatchList listed = new WatchList();
+  private final WatchList listed;
 
   private final WatchSizes sizes;
   private final HeldHistory held;
@@ -135,6 +135,7 @@ public final class Watches {
 
     this.refusedReads = refusedReads;
     this.time = time;
+    listed = new WatchList(revision -> state.get().ordinalOf(revision));
     current = new WatchIndex(time.monotonicNanos());
     previousKeys = new PreviousKeys(time.monotonicNanos());
     limits = new WatchLimits(most.watches());
@@ -156,7 +157,7 @@ public final class Watches {
   }
 
   public List<OpenWatch> some(int most) {
-    return WatchList.of(streams, position, most);
+    return listed.of(streams, position, most);
   }
 
   /** The watches that lack the most revisions, and those that have lately ended so. */
@@ -171,7 +172,7 @@ public final class Watches {
 
   /** Counts a message, which begins with changes for this watch, as load of its client. */
   void charge(Watch watch, long bytes) {
-    answering.load().add(time.monotonicNanos(), bytes, 0, () -> WatchList.asCall(watch));
+    answering.load().add(time.monotonicNanos(), bytes, 0, () -> listed.asCall(watch));
   }
 
   private List<Watch> all() {

@@ -65,6 +65,27 @@ class EtcdWatchesTest {
   }
 
   @Test
+  void aGapEndsOnlyTheWatchesOfALostHistory() {
+    long before = put("gap", "1");
+    stream.send(create(key("gap")));
+    stream.send(create(key("gap").setStartRevision(before + 5)));
+    assertThat(show(2)).containsExactly("0 created", "1 created");
+
+    long gap = node.leaveGap();
+
+    assertThat(gap).isGreaterThan(1L << 40);
+    WatchResponse ended = stream.next();
+    assertThat(show(ended)).isEqualTo("1 canceled");
+    assertThat(ended.getCompactRevision()).isGreaterThanOrEqualTo(gap);
+    for (long start : List.of(before + 1, gap, gap + 1)) {
+      stream.send(create(key("gap").setStartRevision(start)));
+      assertThat(show(stream.next())).endsWith(" created");
+    }
+    put("gap", "2");
+    assertThat(show(4)).containsExactlyInAnyOrder("0 gap=2", "2 gap=2", "3 gap=2", "4 gap=2");
+  }
+
+  @Test
   void aWatchThatExceedsALimitIsRefusedAndTheStreamGoesOn() {
     stream.send(create(key("k".repeat(5_000))));
     stream.send(create(key("limit")));

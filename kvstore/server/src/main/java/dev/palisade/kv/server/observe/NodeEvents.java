@@ -141,7 +141,7 @@ public final class NodeEvents implements ReplicaListener {
           LOG.atError()
               .log(
                   "this node has committed writes that the leader lacks: some nodes went on from older"
-                      + " copies of their folders, and tokens may have been granted twice; it keeps its"
+                      + " copies of their folders; it keeps its"
                       + " data and serves nothing. Stop all nodes, and run palisade recover"
                       + " --force-new-cluster on this folder to keep these writes, or on the leader's"
                       + " to keep the other history");

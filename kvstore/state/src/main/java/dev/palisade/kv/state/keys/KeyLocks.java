@@ -115,6 +115,14 @@ public final class KeyLocks {
     return new byte[0];
   }
 
+  /**
+   * Whether a key with this lease belongs to a lock. The state machine asks too, so another answer
+   * needs a new feature level.
+   */
+  public static boolean followsRecipe(byte[] key, long lease) {
+    return lockOf(key, lease).length > 0;
+  }
+
   /** Empty if the key follows no recipe. */
   private static byte[] lockOf(byte[] key, long lease) {
     String text = new String(key, StandardCharsets.ISO_8859_1);

@@ -116,7 +116,7 @@ public final class RecentRevisions {
 
   /**
    * An epoch begins with this revision. Watches then read the store, which tells those that come
-   * from the history that the restore has replaced.
+   * from a lost history.
    */
   public void jumpTo(long revision) {
     if (isOpen()) {

@@ -54,6 +54,10 @@ public final class RevisionHistory {
         if (revision < position.compactedRevision) {
           yield compacted();
         }
+        if (epochs.skipping(revision) instanceof Epochs.Epoch gap && !gap.isRestore()) {
+          // The reader may come from a lost history, and must read again.
+          yield new Resolved.Unreadable(new Outcome.RevisionCompacted(gap.firstRevision()));
+        }
         Outcome.Invalid never = refusalIfSkipped(revision);
         yield never == null ? new Resolved.At(revision) : new Resolved.Unreadable(never);
       }
@@ -160,16 +164,18 @@ public final class RevisionHistory {
                     FenceHistory.KEPT)));
       }
       last = Math.min(last, tenure.hasEnded() ? tenure.lastRevision() : last);
-      last = Math.min(last, epochs.lastOfEpoch(at.token(), last)); // No token outlives a restore.
+      last =
+          Math.min(
+              last, epochs.lastBeforeRestore(at.token(), last)); // No token outlives a restore.
       at = tenure.parent();
     }
     return last < position.compactedRevision ? compacted() : new Resolved.At(last);
   }
 
-  /** Why this state never had this revision; null if it has or had it. */
+  /** The refusal if a restore has skipped this revision; otherwise null. */
   public Outcome.@Nullable Invalid refusalIfSkipped(long revision) {
     Epochs.Epoch epoch = epochs.skipping(revision);
-    return epoch == null
+    return epoch == null || !epoch.isRestore()
         ? null
         : new Outcome.Invalid(
             "revision "
@@ -219,18 +225,22 @@ public final class RevisionHistory {
     return epochs.restoredAt();
   }
 
-  /** The number of revisions that all restores of this state skipped. */
+  /** The number of revisions that all restores and gaps of this state skipped. */
   public long skippedRevisions() {
     return epochs.skipped();
   }
 
-  /** Decides a compaction; once the decision is stored, {@link Sweep} drops the versions. */
-  public void compact(long revision) {
+  /**
+   * Decides a compaction; once the decision is stored, {@link Sweep} drops the versions. A revision
+   * in a gap stands for the last one before it.
+   */
+  public void compact(long wantedRevision) {
     Invariant.check(
-        revision > position.compactedRevision,
+        wantedRevision > position.compactedRevision,
         "P4: the compacted revision rises: %d after %d",
-        revision,
+        wantedRevision,
         position.compactedRevision);
+    long revision = epochs.lastUpTo(wantedRevision);
     Invariant.check(
         revision <= position.revision,
         "P1: only existing revisions are compacted: %d of %d",

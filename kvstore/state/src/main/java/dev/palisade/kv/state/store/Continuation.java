@@ -17,10 +17,12 @@ public enum Continuation {
   SMALL_JUMP,
   /** A new epoch above all earlier restores, also those that made a large jump. */
   LARGE_JUMP,
+  /** As after a restart: tokens and sessions stay valid, and the first leader leaves a gap. */
+  SAME_EPOCH,
   /**
    * Directly after the backup. The new cluster may issue again what the old one has issued since.
    */
-  SAME_EPOCH;
+  KEPT_REVISIONS;
 
   /** The jump of a state with this feature level and revision; null for none. */
   public @Nullable RevisionJump jumpOf(int featureLevel, long revision) {
@@ -31,7 +33,7 @@ public enum Continuation {
       case NEW_EPOCH -> isOld ? large : smallest;
       case SMALL_JUMP -> smallest;
       case LARGE_JUMP -> large;
-      case SAME_EPOCH -> null;
+      case SAME_EPOCH, KEPT_REVISIONS -> null;
     };
   }
 }

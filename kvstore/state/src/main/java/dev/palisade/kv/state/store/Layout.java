@@ -63,6 +63,9 @@ public final class Layout {
   /** See {@link ClockFaults}; from feature level 6 on. */
   public static final byte[] CLOCK_FAULTS_KEY = {META, 17};
 
+  /** Exists after a restore that keeps its revisions, until the first gap is left out. */
+  public static final byte[] KEPT_REVISIONS_KEY = {META, 18};
+
   /** Bytes of revision and sub-number at the end of a row's key. */
   static final int STAMP_BYTES = Long.BYTES + Integer.BYTES;
 

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a restore picks its first revision. Each rule reads it from a clock that runs faster than a
- * cluster makes revisions, so a later restore starts higher.
+ * How a restore or a gap picks its first revision. Each rule reads it from a clock that runs faster
+ * than a cluster makes revisions, so a later restore starts higher.
  * docs/internals/decisions/revisions-jump-by-the-clock.md has the assumptions. Logs depend on every
  * number here: never change one.
  *
@@ -23,6 +23,12 @@ public enum RevisionJump {
 
   /** Lua's cjson prints 14 digits, and rounds longer numbers. */
   public static final long SMALL_BELOW = 100_000_000_000_000L;
+
+  /** JavaScript holds numbers exactly up to here. */
+  private static final long LARGE_BELOW = 1L << 53;
+
+  /** A restore's timestamp and its wall clock are read apart; this much is no leap. */
+  private static final long STAMPING_SLACK = 1L << 26;
 
   /** More revisions than a cluster makes in months at full speed. */
   private static final long LEAP = 1L << 40;
@@ -69,12 +75,31 @@ public enum RevisionJump {
         long micros = Hlc.millis(hlc) * LARGE_PER_MILLI;
         yield micros > backup.revision + 1 ? micros : backup.revision + LEAP;
       }
-      case SMALL -> {
-        long byClock = LEAP + (wallMillis - SMALL_SINCE_MILLIS) * SMALL_PER_MILLI;
-        yield above(backup, byClock, wallMillis, SMALL_PER_MILLI);
-      }
-      case LARGE -> above(backup, wallMillis * LARGE_PER_MILLI, wallMillis, LARGE_PER_MILLI);
+      case SMALL -> above(backup, byClock(true, wallMillis), wallMillis, SMALL_PER_MILLI);
+      case LARGE -> above(backup, byClock(false, wallMillis), wallMillis, LARGE_PER_MILLI);
     };
+  }
+
+  /**
+   * The revision at which a gap lands at this time: on the line of the jump that has the state's
+   * number of digits, with the leaps that the last restore has added.
+   *
+   * @return 0 if the time is so late that revisions would outgrow their digits
+   */
+  public static long lineOf(long revision, Epochs.@Nullable Epoch lastRestore, long wallMillis) {
+    boolean isSmall = revision < SMALL_BELOW;
+    long line = byClock(isSmall, wallMillis);
+    if (lastRestore != null) {
+      long ahead = lastRestore.firstRevision() - byClock(isSmall, Hlc.millis(lastRestore.hlc()));
+      line += Math.max(0, Math.ceilDiv(ahead - STAMPING_SLACK, LEAP)) * LEAP;
+    }
+    return line < (isSmall ? SMALL_BELOW : LARGE_BELOW) - LEAP ? line : 0;
+  }
+
+  private static long byClock(boolean isSmall, long wallMillis) {
+    return isSmall
+        ? LEAP + (wallMillis - SMALL_SINCE_MILLIS) * SMALL_PER_MILLI
+        : wallMillis * LARGE_PER_MILLI;
   }
 
   /** Passes what the old cluster can have reached. Whole leaps keep two restores apart. */
