@@ -96,6 +96,8 @@ class CleanSeedsTest {
                         "page of a reload",
                         "view out of touch",
                         "view too large");
+            case LOST_PAST ->
+                assertThat(totals.leaders()).as("terms").isGreaterThan(3 * totals.seeds());
             case HOLDERS -> assertThat(totals.leaseHours()).as("hours of leases").isPositive();
             case OLD_COPIES -> assertThat(totals.lossesRepaired()).as("repairs").isPositive();
             case MEMBERSHIP, LOST_DISKS ->

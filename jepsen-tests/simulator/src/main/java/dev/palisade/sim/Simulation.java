@@ -191,6 +191,9 @@ public final class Simulation {
     if (scenario.profile() == Profile.ROLLBACK) {
       return new RollbackRun(scenario, plan, listener).run();
     }
+    if (scenario.profile() == Profile.LOST_PAST) {
+      return new LostPastRun(scenario, listener).run();
+    }
     if (scenario.profile() == Profile.STORM) {
       return StormReport.of(scenario, listener);
     }

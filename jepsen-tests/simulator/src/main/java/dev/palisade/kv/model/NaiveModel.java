@@ -51,8 +51,7 @@ public final class NaiveModel {
   /** The limit of each prefix in bytes. */
   private final TreeMap<byte[], Long> quotas = new TreeMap<>(Arrays::compareUnsigned);
 
-  /** The timestamp of each revision; nothing happened at 0 and 1. */
-  private final List<Long> hlcs = new ArrayList<>(List.of(0L, 0L));
+  private final NaiveRevisions revisions = new NaiveRevisions();
 
   private int featureLevel = FeatureLevel.OLDEST;
   private long compactedRevision;
@@ -100,16 +99,16 @@ public final class NaiveModel {
   }
 
   public long revision() {
-    return hlcs.size() - 1;
+    return revisions.newest();
   }
 
   public long compactedRevision() {
     return compactedRevision;
   }
 
-  /** The timestamp of the revision. */
+  /** The timestamp of the revision, or of the last one before it. */
   public long hlcOf(long revision) {
-    return hlcs.get((int) revision);
+    return revisions.hlcOf(revision);
   }
 
   /** The ids of all open sessions, ascending. */
@@ -187,9 +186,30 @@ public final class NaiveModel {
     hlc = Math.max(entryHlc, hlc + 1);
   }
 
+  /** Applies a leader's gap. */
+  public void leaveGap(long entryHlc, long wallMillis) {
+    pass(entryHlc);
+    if (featureLevel >= FeatureLevel.SAFE_DEFAULTS) {
+      revisions.leaveGap(wallMillis, hlc);
+    }
+  }
+
+  /** The revision of the last gap; 0 if there was none. */
+  public long lastGap() {
+    return revisions.lastGap();
+  }
+
+  /** Whether a gap has skipped this revision. */
+  public boolean hasSkipped(long revision) {
+    return revisions.lastUpTo(revision) != revision && revision < revision();
+  }
+
   /** The rules of this feature level apply from the next entry on. */
   public void continueAt(int level) {
     featureLevel = level;
+    if (level >= FeatureLevel.DRAINING) {
+      revisions.identify(hlc);
+    }
     ownership.picksByTime = level >= FeatureLevel.ONE_TRANSACTION;
     queues.excludes = level >= FeatureLevel.SAFE_DEFAULTS;
     ownership.hasSpares = level >= FeatureLevel.SPARE_LEASES;
@@ -206,6 +226,7 @@ public final class NaiveModel {
     if (Limits.check(request, RequestLimits.atLevel(featureLevel)) != null || isUnknown) {
       return new Invalid("");
     }
+    leaveGapBefore(request.command());
     caller = request.caller().owner();
     if (once == null) {
       return run(id, request.command());
@@ -236,6 +257,16 @@ public final class NaiveModel {
         : outcome;
   }
 
+  private void leaveGapBefore(Command command) {
+    if (featureLevel >= FeatureLevel.SAFE_DEFAULTS) {
+      revisions.leaveGapIfFirstToken(command, hlc);
+    }
+  }
+
+  private long idOf(EntryId entry) {
+    return entry.index() + revisions.skipped();
+  }
+
   private static void use(NaiveSession session, EntryId id, Request request, Request.Once once) {
     session.lastUsedIndex = id.index();
     session.owner = session.owner.isEmpty() ? request.caller().owner() : session.owner;
@@ -248,6 +279,7 @@ public final class NaiveModel {
    */
   public void decline(EntryId id, long entryHlc, Request request) {
     pass(entryHlc);
+    leaveGapBefore(request.command());
     Request.Once once = request.once();
     NaiveSession session = once == null ? null : sessions.get(once.session());
     if (once != null && session != null) {
@@ -279,18 +311,17 @@ public final class NaiveModel {
     try {
       return switch (command) {
         case Command.Put put -> {
-          StepResult.Put done = (StepResult.Put) write(put, id.index()).results().getFirst();
+          StepResult.Put done = (StepResult.Put) write(put, idOf(id)).results().getFirst();
           yield new Outcome.PutDone(revision(), hlc, done.previous());
         }
         case Command.Delete delete -> {
-          StepResult.Delete done =
-              (StepResult.Delete) write(delete, id.index()).results().getFirst();
+          StepResult.Delete done = (StepResult.Delete) write(delete, idOf(id)).results().getFirst();
           yield new Outcome.DeleteDone(revision(), hlc, done.deleted(), done.previous());
         }
-        case Command.Txn txn -> new Outcome.TxnDone(write(txn, id.index()), hlc, txn.dialect());
+        case Command.Txn txn -> new Outcome.TxnDone(write(txn, idOf(id)), hlc, txn.dialect());
         case Command.Compact(var revision) -> {
           refuseIf(revision > revision());
-          compactedRevision = Math.max(compactedRevision, revision);
+          compactedRevision = Math.max(compactedRevision, revisions.lastUpTo(revision));
           yield new Outcome.Compacted(compactedRevision);
         }
         case Command.Grant grant -> grants.grant(grant);
@@ -304,7 +335,7 @@ public final class NaiveModel {
         case Command.ReplaceProtection(var prefix, var by, var guards) ->
             grants.replace(prefix, by, guards, revision());
         case Command.Unprotect(var prefix, var guards) -> grants.unprotect(prefix, guards);
-        case Command.OpenSession(var ttlMillis) -> open(id.index(), ttlMillis);
+        case Command.OpenSession(var ttlMillis) -> open(id, ttlMillis);
         case Command.CloseSession(var session) -> {
           sessions.remove(session);
           yield new Outcome.SessionClosed();
@@ -316,8 +347,8 @@ public final class NaiveModel {
         }
         case Command.Freeing freeing -> free(freeing);
         case Command.LeaseCommand lease ->
-            ownership.run(lease, id.index(), caller, id.term(), revision());
-        case Command.LockCommand lock -> ownership.run(lock, id.index(), revision());
+            ownership.run(lease, idOf(id), caller, id.term(), revision());
+        case Command.LockCommand lock -> ownership.run(lock, idOf(id), revision());
         case Command.SetQuota(var prefix, var limitBytes) -> {
           quotas.put(prefix, limitBytes);
           yield new Outcome.QuotaSet(keys.bytesBelow(prefix, revision()), true);
@@ -349,7 +380,7 @@ public final class NaiveModel {
     fences.checkGuards(write.guards());
     NaiveTxn txn = new NaiveTxn(write, keys, fences, before);
     txn.checkWrites(ownership, featureLevel);
-    txn.checkRevisions(compactedRevision);
+    txn.checkRevisions(compactedRevision, revisions);
     StepResult.Chosen result = txn.run(hlc);
     requireRoom(before + 1);
     try {
@@ -442,11 +473,10 @@ public final class NaiveModel {
   }
 
   private long nextRevision() {
-    hlcs.add(hlc);
-    return revision();
+    return revisions.next(hlc);
   }
 
-  private Outcome open(long index, long ttlMillis) {
+  private Outcome open(EntryId entry, long ttlMillis) {
     if (sessions.size() >= bounds.sessions()) {
       refuseIf(!fences.drains);
       Comparator<NaiveSession> first =
@@ -456,10 +486,10 @@ public final class NaiveModel {
       sessions.values().remove(Collections.min(sessions.values(), first));
     }
     NaiveSession session = new NaiveSession();
-    session.lastUsedIndex = index;
+    session.lastUsedIndex = entry.index();
     session.owner = caller;
-    sessions.put(index, session);
-    return new Outcome.SessionOpened(index, ttlMillis);
+    sessions.put(idOf(entry), session);
+    return new Outcome.SessionOpened(idOf(entry), ttlMillis);
   }
 
   private long sessionsOf(String owner) {
@@ -521,10 +551,12 @@ public final class NaiveModel {
           case At.Revision(var number) -> number;
           case At.Watchable(var number) ->
               number == compactedRevision && number < revision() ? 0 : number;
-          case At.Hlc(var limit) -> lastUpTo(limit);
+          case At.Hlc(var limit) -> revisions.lastAt(limit);
           case At.Token(var token) -> fences.past.lastRevisionOf(token, revision());
         };
-    return revision < Math.max(compactedRevision, 1) || revision > revision()
+    return revision < Math.max(compactedRevision, 1)
+            || revision > revision()
+            || hasSkipped(revision)
         ? new Query.Answer.Refused(new Invalid(""))
         : stateOf(revision, query);
   }
@@ -536,7 +568,7 @@ public final class NaiveModel {
     try {
       NaiveTxn txn =
           new NaiveTxn(new Command.Txn(root, List.of(), Dialect.WHOLE), keys, fences, revision());
-      txn.checkRevisions(compactedRevision);
+      txn.checkRevisions(compactedRevision, revisions);
       return new Query.Answer.Transacted(txn.run(hlc));
     } catch (NaiveFences.RefusedException refused) {
       return new Query.Answer.Refused(refused.refusal());
@@ -557,13 +589,5 @@ public final class NaiveModel {
       case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalArgumentException("not a read of keys: " + query);
     };
-  }
-
-  private long lastUpTo(long limit) {
-    long last = 1;
-    for (int revision = 1; revision < hlcs.size(); revision++) {
-      last = Long.compareUnsigned(hlcs.get(revision), limit) <= 0 ? revision : last;
-    }
-    return last;
   }
 }

@@ -223,15 +223,16 @@ final class NaiveTxn {
   }
 
   /** Refuses the transaction if one of its ranges names a revision that cannot be read. */
-  void checkRevisions(long compacted) {
+  void checkRevisions(long compacted, NaiveRevisions revisions) {
     for (Node node : root.all().toList()) {
       if (node.step instanceof Step.Range(_, var at) && !(at instanceof At.Newest)) {
         long oldest = at instanceof At.Watchable ? Math.min(compacted + 1, before) : compacted;
         if (revisionOf(at) > before) {
           throw new RefusedException(new Impossible(Impossible.Reason.FUTURE_REVISION, ""));
         }
-        if (revisionOf(at) < oldest) {
-          throw new RefusedException(new Outcome.RevisionCompacted(oldest));
+        long next = revisions.firstFrom(Math.max(revisionOf(at), oldest));
+        if (revisionOf(at) < next) {
+          throw new RefusedException(new Outcome.RevisionCompacted(next));
         }
       }
     }

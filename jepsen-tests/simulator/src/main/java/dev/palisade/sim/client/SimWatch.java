@@ -8,6 +8,7 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.proto.kv.WatchStart;
+import dev.palisade.sim.oracle.AppliedLog;
 import dev.palisade.sim.oracle.CommittedChanges;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -139,7 +140,9 @@ final class SimWatch extends WatchCall {
       throw new Violation(Oracle.WATCHES, name + " was refused: " + why.getMessage());
     }
     long compacted = why.getCompacted().getCompactedRevision();
-    if (next > compacted || compacted > world.oracles().applied().compactedRevision()) {
+    AppliedLog log = world.oracles().applied();
+    boolean startsInGap = log.hasSkipped(next - 1) && log.hasSkipped(next);
+    if (next > compacted || compacted > (startsInGap ? log.revision() : log.compactedRevision())) {
       throw violation(
           "needs changes from %d on, but got a wrong compacted revision: %d", next, compacted);
     }

@@ -46,6 +46,8 @@ public enum Profile {
   ARCHIVE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links and processes, while all folders return from older copies, beside their archive. */
   ROLLBACK(EnumSet.of(Family.NETWORK, Family.PROCESS)),
+  /** Majorities return to older copies without an archive, beside leaders that wake up. */
+  LOST_PAST(EnumSet.noneOf(Family.class)),
   /** More load than a cluster can handle, and other triggers of an overload. */
   STORM(EnumSet.noneOf(Family.class)),
   /** Restarts and short outages, while clients come and go, and pass small limits many times. */

@@ -54,7 +54,9 @@ public final class Leftovers {
       // Free fences stay until their room is needed.
       case FENCES -> life.world().bounds().fences();
       case HISTORIES_OF_FENCES -> life.reference().rows(Table.FENCES);
-      case EPOCHS -> life.tally().reached().getOrDefault(Tally.Limit.END_OF_CLUSTER.toString(), 0L);
+      // Each restore stays, and so does one joined gap before and after it.
+      case EPOCHS ->
+          1 + 2 * life.tally().reached().getOrDefault(Tally.Limit.END_OF_CLUSTER.toString(), 0L);
       case TERMS -> TermStarts.KEPT;
       // The operator's session may not have ended when the rows were counted.
       case SESSIONS -> 0;

@@ -117,6 +117,11 @@ public final class AppliedLog {
     return outcomes.compactedRevision();
   }
 
+  /** Whether a gap has skipped this revision. */
+  public boolean hasSkipped(long revision) {
+    return outcomes.hasSkipped(revision);
+  }
+
   /** The newest revision that any replica has reached. */
   public long revision() {
     return outcomes.revision();
@@ -238,6 +243,7 @@ public final class AppliedLog {
     boolean isExpiry = request.command() instanceof Command.ExpireLeases;
     List<Long> leases = mayEnd(request.command()).filter(outcomes::hasLease).toList();
     outcomes.compare(entry, request, outcome);
+    revisionBefore = Math.max(revisionBefore, outcomes.lastGap());
     if (!leases.isEmpty()) {
       List<Long> ended = leases.stream().filter(lease -> !outcomes.hasLease(lease)).toList();
       changes.leasesEnded(revisionBefore + 1, entry.hlc(), ended);
@@ -358,7 +364,8 @@ public final class AppliedLog {
           case Query.Answer.Transacted(var root) ->
               outcomes.isRight(root.revision(), query, answer) ? null : "it returned " + root;
           case Query.Answer.Refused(Outcome.RevisionCompacted(var compacted)) ->
-              compacted <= outcomes.compactedRevision() && isBefore(query, compacted)
+              (compacted <= outcomes.compactedRevision() && isBefore(query, compacted))
+                      || (query.at() instanceof Query.At.Revision(var at) && hasSkipped(at))
                   ? null
                   : "nothing was compacted there";
           // A replica that is behind does not know the revision yet.

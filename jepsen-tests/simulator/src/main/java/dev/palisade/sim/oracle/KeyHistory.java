@@ -76,7 +76,10 @@ public final class KeyHistory {
     machine.apply(List.of(entry));
     newest = KeyState.of(machine);
     if (!newest.pairs().equals(before.pairs())) {
-      states.put(isRestored ? newest.revision() : before.revision() + 1, newest);
+      long first = before.revision() + 1;
+      // The first token follows a gap in the same entry.
+      first = machine.hasSkipped(first) ? machine.revisionOf(first) + 1 : first;
+      states.put(isRestored ? newest.revision() : first, newest);
     }
     List<Long> ended = living.stream().map(LeaseView::id).filter(id -> !hasLease(id)).toList();
     judge(

@@ -16,7 +16,7 @@ public enum Oracle {
       "a replica keeps the committed entries that the others have lost, and serves nothing"),
   EQUAL_STATE("replicas that applied the same entries have the same outcomes and the same hash"),
   STATE_MODEL("outcomes and reads agree with a simple model of the commands"),
-  REVISION_ORDER("revisions rise by one with each change and with nothing else"),
+  REVISION_ORDER("revisions rise by one with each change, and otherwise only at a gap"),
   TIMESTAMP_ORDER("timestamps rise along the log, and those of one proposer across its restarts"),
   CLOCK_BOUND("no remote timestamp and no single wrong clock moves timestamps beyond their limit"),
   REVISION_JUMP(
@@ -68,6 +68,8 @@ public enum Oracle {
   ACCUSATION("a node does not accuse others of what its own pause caused"),
   CALM("busy processors and distance alone cause no election and no verdict"),
   ARCHIVE("the archive has one history, and restores every moment that the cluster reports"),
+  TOKENS_NEVER_REPEAT(
+      "no token or session id is given twice, and tokens pass those of every lost history"),
   ARCHIVED_TOKENS("no token is given twice while the archive shows a later past"),
   ROOM_FOR_ALL("a well-behaved client is never refused for what others left behind"),
   DRAINING("when the clients have gone, every count returns to where it began"),

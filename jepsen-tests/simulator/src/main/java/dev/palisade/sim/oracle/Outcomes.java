@@ -28,6 +28,14 @@ final class Outcomes {
     return model.revision();
   }
 
+  long lastGap() {
+    return model.lastGap();
+  }
+
+  boolean hasSkipped(long revision) {
+    return model.hasSkipped(revision);
+  }
+
   long compactedRevision() {
     return model.compactedRevision();
   }
@@ -52,7 +60,10 @@ final class Outcomes {
 
   /** An entry without a command is applied. */
   void pass(Entry entry) {
-    model.pass(entry.hlc());
+    entry
+        .gapMillis()
+        .ifPresentOrElse(
+            millis -> model.leaveGap(entry.hlc(), millis), () -> model.pass(entry.hlc()));
     if (entry.kind() == EntryKind.MEMBERSHIP) {
       model.continueAt(MembershipCodec.decode(entry.payload()).featureLevel());
     }

@@ -17,6 +17,11 @@ public final class StateReports {
     isRight.put(new Report(by, at), right);
   }
 
+  /** A process that has outlived a return of older folders may still use these reports. */
+  public void continueFrom(StateReports old) {
+    isRight.putAll(old.isRight);
+  }
+
   /** Whether the replica reported the right hash for this entry. */
   public boolean isRight(NodeId by, EntryId at) {
     return isRight.getOrDefault(new Report(by, at), false);

@@ -32,7 +32,6 @@ final class ProcessLinks implements Transport {
   private final SimProcess process;
   private final Wal wal;
   private final World world;
-  private final Oracles oracles;
   private final TreeMap<NodeId, LinkErrors> errors = new TreeMap<>();
 
   ProcessLinks(SimNode node, SimProcess process, Wal wal) {
@@ -40,7 +39,6 @@ final class ProcessLinks implements Transport {
     this.process = process;
     this.wal = wal;
     this.world = node.world();
-    this.oracles = world.oracles();
   }
 
   @Override
@@ -87,7 +85,7 @@ final class ProcessLinks implements Transport {
   }
 
   private void carryEntries(NodeId to, Message.Append append, EntryBatch entries) {
-    oracles.logs().sent(node.id(), append.base(), entries);
+    oracles().logs().sent(node.id(), append.base(), entries);
     world.carry(node.id(), process.roster().folder(), to, append, entries);
   }
 
@@ -101,14 +99,14 @@ final class ProcessLinks implements Transport {
   private void promise(NodeId to, Message message) {
     NodeId id = node.id();
     switch (message) {
-      case Message.Vote(var term, _, _) -> oracles.logs().promised(id, term, id);
+      case Message.Vote(var term, _, _) -> oracles().logs().promised(id, term, id);
       case Message.VoteReply(var term, var granted) when granted ->
-          oracles.logs().promised(id, term, to);
-      case Message.AppendReply(var term, _, _) -> oracles.logs().promised(id, term, null);
+          oracles().logs().promised(id, term, to);
+      case Message.AppendReply(var term, _, _) -> oracles().logs().promised(id, term, null);
       case Message.Heartbeat(var term, _, var round, _, _) ->
-          oracles.rounds().asked(id, to, term, round);
+          oracles().rounds().asked(id, to, term, round);
       case Message.HeartbeatReply(var term, var round) ->
-          oracles.rounds().answered(id, to, term, round);
+          oracles().rounds().answered(id, to, term, round);
       default -> {}
     }
   }
@@ -148,5 +146,10 @@ final class ProcessLinks implements Transport {
   @Override
   public void report(NodeId to, StateReport report) {
     world.carry(node.id(), to, report);
+  }
+
+  /** A process may outlive them, if the other folders go back in time. */
+  private Oracles oracles() {
+    return node.world().oracles();
   }
 }

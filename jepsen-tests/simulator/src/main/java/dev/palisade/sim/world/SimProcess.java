@@ -28,6 +28,7 @@ import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -63,12 +64,19 @@ final class SimProcess implements ReplicaListener {
   /** The feature levels that peers reported. */
   private final TreeMap<NodeId, Integer> levels = new TreeMap<>();
 
+  /** Differs from that of every other process. */
+  private final long run;
+
+  /** The process of each peer from which the last message came. */
+  private final TreeMap<NodeId, Long> runs = new TreeMap<>();
+
   /** The senders of messages since the replica's last turn. */
   private final TreeSet<NodeId> received = new TreeSet<>();
 
   SimProcess(SimNode node, Wal wal, long seed) throws IOException {
     this.node = node;
     this.wal = wal;
+    this.run = seed;
     this.world = node.world();
     this.delays = node.delays();
     snapshotAlarm = new Alarm(node, this, this::wakeSnapshotter);
@@ -147,7 +155,14 @@ final class SimProcess implements ReplicaListener {
     return monitor == null ? null : monitor.succession();
   }
 
-  void hears(NodeId from, int level) {
+  long run() {
+    return run;
+  }
+
+  void hears(NodeId from, int level, long itsRun) {
+    if (!Objects.equals(runs.put(from, itsRun), itsRun)) {
+      replica.connected(from, itsRun);
+    }
     Integer before = levels.put(from, level);
     if (before == null || before != level) {
       replica.supports(from, level);

@@ -109,7 +109,7 @@ public final class Stalls {
   }
 
   /** Ends all pauses. */
-  void end() {
+  public void end() {
     pausedUntilNanos = 0;
     applierHeldUntilNanos = 0;
     isHollow = false;

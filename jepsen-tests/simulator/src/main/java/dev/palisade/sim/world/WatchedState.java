@@ -18,7 +18,6 @@ import java.util.List;
 final class WatchedState implements StateMachine<Outcome> {
   private final SimNode node;
   private final SimProcess process;
-  private final Oracles oracles;
 
   /** Checks that the process obeys the verdicts in the log. */
   private final Verdicts verdicts;
@@ -32,7 +31,6 @@ final class WatchedState implements StateMachine<Outcome> {
     this.node = node;
     this.process = process;
     this.machine = machine;
-    this.oracles = node.world().oracles();
     this.verdicts = new Verdicts(node.id(), replayedIndex);
   }
 
@@ -50,7 +48,7 @@ final class WatchedState implements StateMachine<Outcome> {
     EntryId before = machine.applied();
     machine = node.hardware().restoreState(snapshot, node.world().bounds());
     verdicts.forget();
-    oracles.applied().restored(node.id(), before, snapshot, machine.stateHash());
+    oracles().applied().restored(node.id(), before, snapshot, machine.stateHash());
     node.world().trace().note(node.id() + " restores a snapshot of " + snapshot.lastIncluded());
   }
 
@@ -61,14 +59,14 @@ final class WatchedState implements StateMachine<Outcome> {
     // A state with a missing row may only learn of it from the other replicas.
     boolean isWrong =
         hardware.isDiverged()
-            || hardware.lacksRow() && oracles.applied().isOtherHash(machine.appliedIndex(), hash);
+            || hardware.lacksRow() && oracles().applied().isOtherHash(machine.appliedIndex(), hash);
     if (hardware.isDiverged()) {
       hash[0] ^= 1;
     }
     if (isWrong) {
       verdicts.misreported(machine.appliedIndex());
     }
-    oracles.reports().reported(node.id(), machine.applied(), !isWrong);
+    oracles().reports().reported(node.id(), machine.applied(), !isWrong);
     return hash;
   }
 
@@ -81,6 +79,11 @@ final class WatchedState implements StateMachine<Outcome> {
   @Override
   public long lastHlc() {
     return machine.lastHlc();
+  }
+
+  @Override
+  public boolean needsGaps() {
+    return machine.needsGaps();
   }
 
   @Override
@@ -112,15 +115,15 @@ final class WatchedState implements StateMachine<Outcome> {
             });
     List<Entry> applied = entries.subList(0, outcomes.size());
     verdicts.applied(applied, replica.membership());
-    oracles
+    oracles()
         .trueTime()
         .applied(
             applied.getLast(),
             node.hardware().clock().trueMillis(),
             node.world().server().maxClockOffsetMillis());
     byte[] hash = node.hardware().lacksRow() ? null : machine.stateHash();
-    oracles.logs().appliedIn(replica.status().term(), applied.getLast().id().index());
-    oracles.applied().applied(node.id(), applied, outcomes, hash);
+    oracles().logs().appliedIn(replica.status().term(), applied.getLast().id().index());
+    oracles().applied().applied(node.id(), applied, outcomes, hash);
     node.world().revisions().reached(machine.revision());
     node.world()
         .trace()
@@ -131,12 +134,17 @@ final class WatchedState implements StateMachine<Outcome> {
 
   /** An entry that is applied for the first time must be durable on a majority. */
   private void requireQuorum(EntryId id, Membership membership) {
-    boolean isNews = id.index() > oracles.applied().lastIndex();
+    boolean isNews = id.index() > oracles().applied().lastIndex();
     if (isNews && !membership.isJoint() && !node.world().isAtMajority(membership, id)) {
       throw new Violation(
           Oracle.QUORUM_WRITES,
           "%s applies %s, which is not durable on a majority of %s"
               .formatted(node.id(), id, membership.voters()));
     }
+  }
+
+  /** A process may outlive them, if the other folders go back in time. */
+  private Oracles oracles() {
+    return node.world().oracles();
   }
 }

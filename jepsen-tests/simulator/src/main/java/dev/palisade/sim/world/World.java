@@ -102,12 +102,13 @@ public final class World {
     clusterId++;
   }
 
-  /** All nodes are down, and the oracles forget what happened after this entry. */
+  /** The oracles forget what happened after this entry. No running node has seen that. */
   public void goBack(long sharedIndex) {
     Oracles old = oracles;
     oracles = newOracles();
     oracles.applied().goBackTo(old.applied(), sharedIndex);
     oracles.logs().appliedIn(0, sharedIndex);
+    oracles.reports().continueFrom(old.reports());
     forgottenLeaders += old.elections().count();
   }
 
@@ -397,6 +398,7 @@ public final class World {
       return;
     }
     int level = node(from).featureLevel();
+    long run = node(from).process() instanceof SimProcess sender ? sender.run() : 0;
     long sentIn = clusterId;
     Stamp stamp = causality == null ? null : causality.sent(from);
     trace.note(
@@ -410,7 +412,7 @@ public final class World {
         () -> {
           SimProcess receiver = node(to).process();
           if (receiver != null && sentIn == clusterId) {
-            receiver.hears(from, level);
+            receiver.hears(from, level, run);
             node(to)
                 .deliver(
                     () -> {
