@@ -21,8 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>The file has a line for each rise, {@code TOKEN FENCE}, and is rewritten when it is opened. A
  * rise is on the disk before {@link #admit} returns. A last line without its end was never
  * acknowledged, and is dropped. If a rise cannot be stored, for example on a full disk, its request
- * fails, and later ones are admitted as soon as there is room. Safe for many threads; one process
- * at a time.
+ * fails, and later ones are admitted as soon as there is room. Safe for many threads.
+ *
+ * <p>Only one instance can have a file open, in this process or in another. Its locks are on two
+ * empty files beside that file, whose names end in {@code .lock}.
  */
 public final class TokenMarks implements AutoCloseable {
   /** A write that {@link #run} protects. */
@@ -47,22 +49,44 @@ public final class TokenMarks implements AutoCloseable {
   /** How many bytes of the file are synced. Others are left from an append that failed. */
   private long syncedBytes;
 
-  /** Opens a file, or creates it. */
+  private final MarksLock lock;
+  private int runningWrites;
+  private boolean isClosed;
+
+  /**
+   * Opens a file, or creates it.
+   *
+   * @throws IOException also if another instance has the file open; then nothing has changed
+   */
   public TokenMarks(Path path) throws IOException {
     this(path, next -> new RandomAccessFile(next.toFile(), "rw"));
   }
 
   TokenMarks(Path path, Opener opener) throws IOException {
-    if (Files.exists(path)) {
-      read(Files.readString(path));
+    if (!Files.exists(path)) {
+      Files.write(path, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
-    Path next = path.resolveSibling(path.getFileName() + ".new");
-    file = opener.open(next);
-    StringBuilder all = new StringBuilder();
-    marks.forEach((fence, token) -> all.append(line(fence, token)));
-    append(all.toString());
-    Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-    syncFolderOf(path);
+    // The rewrite would replace a symbolic link, and leave its target with old marks.
+    Path target = path.toRealPath();
+    Path next = target.resolveSibling(target.getFileName() + ".new");
+    lock = new MarksLock(target);
+    try {
+      read(Files.readString(target));
+      file = opener.open(next);
+    } catch (IOException | RuntimeException failure) {
+      lock.close();
+      throw failure;
+    }
+    try {
+      StringBuilder all = new StringBuilder();
+      marks.forEach((fence, token) -> all.append(line(fence, token)));
+      append(all.toString());
+      Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
+      syncFolderOf(target);
+    } catch (IOException | RuntimeException failure) {
+      close();
+      throw failure;
+    }
   }
 
   /** Otherwise a power failure may bring back the old file, which lacks later tokens. */
@@ -109,7 +133,8 @@ public final class TokenMarks implements AutoCloseable {
   /**
    * Whether a request with this token may be served: no request with a higher one came before.
    *
-   * @throws IOException if a rise cannot be stored; the request must not be served
+   * @throws IOException if a rise cannot be stored, or this is closed; the request must not be
+   *     served
    */
   public boolean admit(FenceToken token) throws IOException {
     synchronized (turnOf(token.fence())) {
@@ -123,15 +148,34 @@ public final class TokenMarks implements AutoCloseable {
    * request arrives. Keep the write short, and read the request before.
    *
    * @return false if the token is stale; then nothing ran
-   * @throws IOException from the write, or if a rise cannot be stored
+   * @throws IOException from the write, or if a rise cannot be stored, or this is closed
    */
   public boolean run(FenceToken token, Write write) throws IOException {
     synchronized (turnOf(token.fence())) {
-      if (!raise(token)) {
+      if (!beginWrite(token)) {
         return false;
       }
-      write.run();
+      try {
+        write.run();
+      } finally {
+        endWrite();
+      }
       return true;
+    }
+  }
+
+  private synchronized boolean beginWrite(FenceToken token) throws IOException {
+    boolean isAdmitted = raise(token);
+    if (isAdmitted) {
+      runningWrites++;
+    }
+    return isAdmitted;
+  }
+
+  private synchronized void endWrite() throws IOException {
+    runningWrites--;
+    if (isClosed) {
+      close();
     }
   }
 
@@ -140,6 +184,9 @@ public final class TokenMarks implements AutoCloseable {
   }
 
   private synchronized boolean raise(FenceToken token) throws IOException {
+    if (isClosed) {
+      throw new IOException("the token marks are closed, so they may lack a higher token");
+    }
     long mark = mark(token.fence());
     if (token.token() < mark) {
       return false;
@@ -165,8 +212,14 @@ public final class TokenMarks implements AutoCloseable {
     syncedBytes += bytes.length;
   }
 
+  /** Admits no further token. Another instance can open the file once all writes have ended. */
   @Override
   public synchronized void close() throws IOException {
-    file.close();
+    isClosed = true;
+    if (runningWrites == 0) {
+      try (lock) {
+        file.close();
+      }
+    }
   }
 }
