@@ -27,7 +27,6 @@ public final class BucketExample {
     HttpObjectStore bucket =
         new HttpObjectStore(URI.create(args[1]), ofSeconds(10), request -> request);
     ObjectGuard guard = new ObjectGuard(bucket);
-    guard.verifyStore(); // Fails if the store ignores conditions.
 
     try (PalisadeClient client = PalisadeClient.builder().endpoints(args[0].split(",")).build()) {
       // The first worker gets the lock, and writes.

@@ -2,11 +2,10 @@ package dev.palisade.guards.objects;
 
 import dev.palisade.client.FenceToken;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
@@ -14,7 +13,6 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * ObjectGuard guard = new ObjectGuard(store);
- * guard.verifyStore();                                   // once, at the start
  * guard.put("reports/today.json", nonce -> json(rows, nonce), lock.token());
  * }</pre>
  *
@@ -28,16 +26,16 @@ import java.util.function.Function;
  * Only a store that gives each write a new ETag can take {@linkplain #put(String, byte[],
  * FenceToken) any bytes}.
  *
- * <p>An object without a token may mean that the store loses tokens, so the guard tests the store
- * with {@code .palisade-probe} before it replaces one. If {@link HttpObjectStore} gets status 403
- * for that probe, the guard warns, writes the object, and reads its token back.
+ * <p>Before its first write, the guard {@linkplain #verifyStore tests the store} with the object
+ * {@code .palisade-probe}, so every writer needs the right to read and write that. An object
+ * without a token may mean that the store has begun to lose tokens, so the guard tests that again
+ * before it replaces one.
  *
  * <p>The guard protects each object separately: until the new holder has written to an object, the
  * old one still can. Never delete a guarded object, since its token would go with it; replace it
  * with a placeholder. Safe for many threads.
  */
 public final class ObjectGuard {
-  private static final Logger LOG = System.getLogger(ObjectGuard.class.getName());
   private static final String PROBE = ".palisade-probe";
   private static final byte[] PROBE_CONTENT =
       "conditions are kept".getBytes(StandardCharsets.UTF_8);
@@ -47,6 +45,9 @@ public final class ObjectGuard {
   private static final long FIRST_PAUSE_MILLIS = 20;
 
   private final ObjectStore store;
+
+  /** Whether the store has passed its last test. */
+  private volatile boolean isVerified;
 
   /** Whether two writes of the same bytes were seen to have different versions. */
   private volatile boolean isEachVersionNew;
@@ -59,29 +60,47 @@ public final class ObjectGuard {
   /**
    * Makes sure that the store honours conditional writes and returns an object's token. Some stores
    * accept the headers and ignore them, and the guard would protect nothing. Writes an object named
-   * {@code .palisade-probe}.
+   * {@code .palisade-probe}. The first put does this by itself; call it to fail earlier, at the
+   * start.
    *
    * @throws IllegalStateException if the store ignores a condition or loses the token
    */
-  public void verifyStore() throws IOException {
+  public synchronized void verifyStore() throws IOException {
+    isVerified = false;
     writeProbe();
-    long token = PROBE_TOKEN.token();
-    require(store.put(PROBE, PROBE_CONTENT, token, Optional.empty()), "If-None-Match: *");
-    require(store.put(PROBE, PROBE_CONTENT, token, Optional.of(NO_VERSION)), "If-Match");
+    requireRefused(Optional.empty(), "If-None-Match: *");
+    requireRefused(Optional.of(NO_VERSION), "If-Match");
+    isVerified = true;
   }
 
-  private static void require(ObjectStore.Answer answer, String header) throws IOException {
-    switch (answer) {
-      case LOST -> {}
-      case STORED ->
-          throw new IllegalStateException(
-              "this object store accepts the header '"
-                  + header
-                  + "' and ignores it, so it cannot keep a stale holder out; use a store with"
-                  + " conditional writes");
-      case UNKNOWN ->
-          throw new IOException("the object store did not answer a write with '" + header + "'");
+  private void requireVerified() throws IOException {
+    if (isVerified) {
+      return;
     }
+    synchronized (this) {
+      if (!isVerified) {
+        verifyStore();
+      }
+    }
+  }
+
+  /** Writes the probe with a condition that does not hold. */
+  private void requireRefused(Optional<String> expected, String header) throws IOException {
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      switch (store.put(PROBE, PROBE_CONTENT, PROBE_TOKEN.token(), expected)) {
+        case LOST -> {
+          return;
+        }
+        case STORED ->
+            throw new IllegalStateException(
+                "this object store accepts the header '"
+                    + header
+                    + "' and ignores it, so it cannot keep a stale holder out; use a store with"
+                    + " conditional writes");
+        case UNKNOWN -> pause(attempt);
+      }
+    }
+    throw new IOException("the object store did not answer a write with '" + header + "'");
   }
 
   /**
@@ -90,7 +109,8 @@ public final class ObjectGuard {
    * @param content returns the bytes for a nonce of 36 ASCII characters. They must contain it as it
    *     is, where readers ignore it: in a comment, a field or the metadata of the format
    * @throws IllegalArgumentException if they do not, or the key is invalid; nothing was written
-   * @throws IllegalStateException if the store loses tokens
+   * @throws IllegalStateException if the store ignores conditions or loses tokens; nothing was
+   *     written
    * @throws StaleObjectException if a holder with a higher token has written
    * @throws IOException if the store gave no certain answer; the object may or may not be written
    */
@@ -107,6 +127,7 @@ public final class ObjectGuard {
               + nonce
               + "; add it as plain text, for example in a comment");
     }
+    requireVerified();
     write(key, bytes, token);
   }
 
@@ -115,13 +136,14 @@ public final class ObjectGuard {
    * stores that give each write a new ETag, such as S3 Express One Zone, and S3 with encryption by
    * a KMS key. The first call tests this with an object named {@code .palisade-probe}.
    *
-   * @throws IllegalStateException if the ETag depends on the content alone, or the store loses
-   *     tokens; nothing was written
+   * @throws IllegalStateException if the ETag depends on the content alone, or the store ignores
+   *     conditions or loses tokens; nothing was written
    * @throws StaleObjectException if a holder with a higher token has written
    * @throws IOException if the store gave no certain answer; the object may or may not be written
    */
   public void put(String key, byte[] content, FenceToken token) throws IOException {
     requireNotProbe(key);
+    requireVerified();
     if (!isEachVersionNew) {
       isEachVersionNew = !writeProbe().equals(writeProbe());
     }
@@ -149,71 +171,46 @@ public final class ObjectGuard {
    * change, so that guards of all versions can do this at the same time.
    */
   private synchronized String writeProbe() throws IOException {
-    write(PROBE, PROBE_CONTENT, PROBE_TOKEN);
+    try {
+      write(PROBE, PROBE_CONTENT, PROBE_TOKEN);
+    } catch (ForbiddenException forbidden) {
+      throw new IOException(
+          ("cannot test the object store (%s); allow this program to read and write '%s', or end"
+                  + " the bucket's URL with a folder in which it may write")
+              .formatted(forbidden.getMessage(), PROBE),
+          forbidden);
+    }
     ObjectStore.Stored probe =
         store
             .head(PROBE)
             .orElseThrow(() -> new IOException("object '" + PROBE + "' was deleted during a test"));
     if (probe.token() != PROBE_TOKEN.token()) {
-      throw losesTokens(PROBE, PROBE_TOKEN, probe);
+      throw new IllegalStateException(
+          ("this object store loses tokens, so it cannot keep a stale holder out: object '%s' was"
+                  + " written with token %d and read with %d; make sure that the store, proxies"
+                  + " and your adapter keep the metadata %s")
+              .formatted(PROBE, PROBE_TOKEN.token(), probe.token(), HttpObjectStore.TOKEN_HEADER));
     }
     return probe.version();
-  }
-
-  private static IllegalStateException losesTokens(
-      String key, FenceToken written, ObjectStore.Stored read) {
-    return new IllegalStateException(
-        ("this object store loses tokens, so it cannot keep a stale holder out: object '%s' was"
-                + " written with token %d and read with %d; make sure that the store, proxies"
-                + " and your adapter keep the metadata %s")
-            .formatted(key, written.token(), read.token(), HttpObjectStore.TOKEN_HEADER));
-  }
-
-  /**
-   * If an object has no token, either no guard wrote it, or the store lost its token. The probe
-   * tells which. Returns true if that stays open, because the caller may not write the probe.
-   */
-  private boolean mayHaveLostToken(String key, Optional<ObjectStore.Stored> seen)
-      throws IOException {
-    if (seen.isEmpty() || seen.get().token() > 0 || key.equals(PROBE)) {
-      return false;
-    }
-    try {
-      writeProbe();
-      return false;
-    } catch (ForbiddenException forbidden) {
-      LOG.log(
-          Level.WARNING,
-          ("object '%s' has no token, and the guard can test only after replacing it whether the"
-                  + " store keeps tokens; allow this program to read and write '%s'")
-              .formatted(key, PROBE));
-      return true;
-    }
-  }
-
-  private void requireTokenKept(String key, FenceToken token) throws IOException {
-    Optional<ObjectStore.Stored> read = store.head(key);
-    if (read.isPresent() && read.get().token() < token.token()) {
-      throw losesTokens(key, token, read.get());
-    }
   }
 
   private void write(String key, byte[] content, FenceToken token) throws IOException {
     Optional<ObjectStore.Stored> seen = look(key, token);
     boolean mayBeWritten = false;
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      boolean isInDoubt = mayHaveLostToken(key, seen);
+      if (seen.isPresent() && seen.get().token() <= 0 && !key.equals(PROBE)) {
+        writeProbe(); // Either no guard wrote the object, or the store lost its token.
+      }
       ObjectStore.Answer answer =
           store.put(key, content, token.token(), seen.map(ObjectStore.Stored::version));
       if (answer == ObjectStore.Answer.STORED) {
-        if (isInDoubt) {
-          requireTokenKept(key, token);
-        }
         return;
       }
       if (answer == ObjectStore.Answer.UNKNOWN) {
         mayBeWritten = true;
         pause(attempt);
+      } else if (key.equals(PROBE)) {
+        pause(attempt); // All guards that start at the same time compete for the probe.
       }
       try {
         Optional<ObjectStore.Stored> now = look(key, token);
@@ -249,7 +246,8 @@ public final class ObjectGuard {
 
   private static void pause(int attempt) throws IOException {
     try {
-      Thread.sleep(FIRST_PAUSE_MILLIS * attempt);
+      long millis = FIRST_PAUSE_MILLIS * attempt;
+      Thread.sleep(millis + ThreadLocalRandom.current().nextLong(millis));
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted; the object may or may not be written", interrupt);

@@ -8,9 +8,15 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -146,6 +152,7 @@ final class ObjectGuardTest {
 
   @Test
   void aConflictIsNoLossAndTriedAgain() throws IOException {
+    guard.verifyStore();
     bucket.next(FakeBucket.Fault.CONFLICT);
     bucket.next(FakeBucket.Fault.CONFLICT);
     put("a", OLD);
@@ -197,11 +204,64 @@ final class ObjectGuardTest {
   }
 
   @Test
-  void aCallerWhoMayNotWriteTheProbeStillHearsThatTheStoreLosesTokens() throws IOException {
-    bucket.allowOnly("today");
-    put("a", OLD);
+  void aCallerWhoMayNotWriteTheProbeWritesNothingUntilItsUrlNamesItsFolder() throws IOException {
+    bucket.allowOnly("reports/");
+    assertThatThrownBy(() -> guard.put("reports/a", ObjectGuardTest::bytes, OLD))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("403", ".palisade-probe", "end the bucket's URL with a folder");
+    assertThat(store.head("reports/a")).isEmpty();
+    URI folder = bucket.address().resolve("reports/");
+    new ObjectGuard(new HttpObjectStore(folder, Duration.ofSeconds(30), request -> request))
+        .put("a", ObjectGuardTest::bytes, OLD);
+    assertThat(store.head("reports/a").orElseThrow().token()).isEqualTo(7);
+  }
+
+  @Test
+  void noPutWritesToAStoreThatIgnoresConditions() throws IOException {
+    bucket.giveEachWriteANewEtag();
+    bucket.ignoreConditions();
+    assertThatThrownBy(() -> put("a", OLD)).hasMessageContaining("ignores it");
+    assertThatThrownBy(() -> guard.put("today.csv", bytes("a"), OLD))
+        .hasMessageContaining("ignores it");
+    assertThat(store.head("today.csv")).isEmpty();
+  }
+
+  @Test
+  void noPutWritesToAStoreThatLosesTokens() throws IOException {
     bucket.dropTokens();
-    assertThatThrownBy(() -> put("b", NEW)).hasMessageContainingAll("loses tokens", "today.csv");
+    assertThatThrownBy(() -> put("a", OLD)).hasMessageContaining("loses tokens");
+    assertThat(store.head("today.csv")).isEmpty();
+  }
+
+  @Test
+  void onlyTheFirstPutTestsTheStore() throws IOException {
+    put("a", OLD);
+    bucket.allowOnly("today");
+    put("b", NEW);
+    assertThat(stored()).isEqualTo("b");
+  }
+
+  @Test
+  @Tag("long")
+  void guardsThatStartAtTheSameTimeAllWrite() throws Exception {
+    bucket.giveEachWriteANewEtag();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      List<Callable<Long>> writers = new ArrayList<>();
+      for (int i = 0; i < 16; i++) {
+        String key = "part-" + i;
+        writers.add(
+            () -> {
+              new ObjectGuard(store).put(key, ObjectGuardTest::bytes, OLD);
+              return store.head(key).orElseThrow().token();
+            });
+      }
+      for (Future<Long> stored : threads.invokeAll(writers)) {
+        assertThat(stored.get()).isEqualTo(7);
+      }
+    } finally {
+      threads.shutdownNow();
+    }
   }
 
   /** Version 0.1.0 wrote its probe with token 0. */
@@ -250,5 +310,6 @@ final class ObjectGuardTest {
     assertThatThrownBy(guard::verifyStore)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("ignores it");
+    assertThatThrownBy(() -> put("a", OLD)).hasMessageContaining("ignores it");
   }
 }

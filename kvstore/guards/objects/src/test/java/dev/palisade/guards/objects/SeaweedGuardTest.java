@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.client.FenceToken;
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a real S3 server, with signed requests. */
 @Tag("slow")
@@ -70,6 +73,25 @@ final class SeaweedGuardTest {
     assertThat(store.put("report", new byte[1], 7, Optional.of(versionThatTheZombieSaw)))
         .isEqualTo(ObjectStore.Answer.LOST);
     assertThat(server.send("GET", "/bucket/report").body()).startsWith("9 ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"If-Match", "If-None-Match"})
+  void nothingIsWrittenIfAConditionDoesNotReachTheStore(String dropped) throws IOException {
+    ObjectGuard behindAProxy =
+        new ObjectGuard(
+            new HttpObjectStore(
+                server.url("/bucket/"),
+                TIMEOUT,
+                request ->
+                    SeaweedServer.sign(
+                        HttpRequest.newBuilder(request, (name, value) -> !name.equals(dropped))
+                            .build())));
+    FenceToken token = new FenceToken("report", 7);
+    assertThatThrownBy(() -> behindAProxy.put(dropped, nonce -> nonce.getBytes(UTF_8), token))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll(dropped, "ignores it");
+    assertThat(store.head(dropped)).isEmpty();
   }
 
   @Test
