@@ -247,21 +247,25 @@ final class KafkaGuardIT {
     takeOver(NEW);
     send(NEW, "new");
     send(OLD, "stale");
-    compact();
-    KafkaConsumer<String, String> observer = new Reader().assign().consumer;
-    eventually(
-        () -> {
-          // The cleaner leaves the newest segment alone, so further records have to close it.
-          producer.send(new ProducerRecord<>(topic, 0, "filler", "-")).get();
-          observer.seek(partition, 0);
-          List<ConsumerRecord<String, String>> left =
-              observer.poll(Duration.ofSeconds(1)).records(partition);
-          return !left.isEmpty() && "stale".equals(left.get(0).value());
-        });
+    compactUntilTheStaleRecordIsFirst();
     Reader reader = new Reader().assign();
     assertThatThrownBy(reader::read)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContainingAll("compaction", "cleanup.policy=delete");
+  }
+
+  @Test
+  void aConsumerRefusesWhatCompactionLeavesAlsoAfterRetention() throws Exception {
+    long afterOld = send(OLD, "old") + 1;
+    commit(new OffsetAndMetadata(afterOld, "palisade:4"));
+    deleteBefore(afterOld);
+    send(NEW, "new");
+    send(OLD, "stale");
+    compactUntilTheStaleRecordIsFirst();
+    Reader reader = new Reader().assign();
+    assertThatThrownBy(() -> reader.readUntil("stale"))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll("offset 1 has no record", "checkTopicsWith");
   }
 
   @ParameterizedTest
@@ -277,14 +281,21 @@ final class KafkaGuardIT {
   }
 
   @Test
-  void gapsAfterTheLastAnnouncementWasDeletedChangeNoDecision() throws Exception {
+  void gapsAfterTheLastAnnouncementWasDeletedAreRefusedUntilTheBrokersAreAsked() throws Exception {
     long afterNew = handOverInTransactions();
     commit(new OffsetAndMetadata(afterNew, "palisade:9"));
     deleteBefore(afterNew);
-    assertThat(new Reader().assign().read()).containsExactly(LAST);
     Reader reader = new Reader().assign();
+    assertThatThrownBy(reader::read).hasMessageContainingAll("has no record", "checkTopicsWith");
     reader.fenced.checkTopicsWith(admin);
-    assertThat(reader.read()).containsExactly(LAST);
+    assertThat(reader.seek(afterNew).read()).containsExactly(LAST);
+  }
+
+  @Test
+  void anAnnouncementThatRetentionHasLeftExplainsLaterGaps() throws Exception {
+    deleteBefore(send(OLD, "deleted") + 1);
+    commit(new OffsetAndMetadata(handOverInTransactions(), "palisade:9"));
+    assertThat(new Reader().assign().read()).containsExactly(LAST);
   }
 
   @Test
@@ -365,6 +376,20 @@ final class KafkaGuardIT {
                     new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+  }
+
+  private void compactUntilTheStaleRecordIsFirst() throws Exception {
+    compact();
+    KafkaConsumer<String, String> observer = new Reader().assign().consumer;
+    eventually(
+        () -> {
+          // The cleaner leaves the newest segment alone, so further records have to close it.
+          producer.send(new ProducerRecord<>(topic, 0, "filler", "-")).get();
+          observer.seekToBeginning(Set.of(partition));
+          List<ConsumerRecord<String, String>> left =
+              observer.poll(Duration.ofSeconds(1)).records(partition);
+          return !left.isEmpty() && "stale".equals(left.get(0).value());
+        });
   }
 
   /** Each change is NAME=VALUE; the last one of a name counts, and an empty value removes it. */

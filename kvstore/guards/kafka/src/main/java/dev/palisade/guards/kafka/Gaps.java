@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * in the partition's first offset. Compaction looks like a transaction to a consumer, so it has to
  * be ruled out: by the topic's settings, or by an earlier record without a key. A compacted topic
  * accepts no such record, and the cleaner, which works from the start of the log, removes old ones.
- * Once retention may have removed that record, its absence shows nothing, and a gap only warns.
+ * Once retention has removed that record, only the settings can explain a gap.
  */
 final class Gaps {
   /** The system property that turns the refusals of gaps into warnings. */
@@ -116,14 +116,13 @@ final class Gaps {
     if (missing == Scan.NONE) {
       return;
     }
-    long beginning = beginning(partition);
     // Retention may have overtaken the scan.
-    if (beginning > missing) {
+    if (beginning(partition) > missing) {
       return;
     }
     if (admin != null) {
       Compaction.ruleOut(admin, partition.topic());
-    } else if (!place.hasKeylessRecord() && (trustsGaps || beginning > 0)) {
+    } else if (!place.hasKeylessRecord() && trustsGaps) {
       warnOfGap(partition, missing);
     } else if (!place.hasKeylessRecord()) {
       if (missing < offset) {

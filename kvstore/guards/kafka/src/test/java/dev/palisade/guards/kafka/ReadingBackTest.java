@@ -77,6 +77,14 @@ final class ReadingBackTest {
   }
 
   @Test
+  void aGapIsRefusedAlsoIfRetentionMayHaveRemovedTheAnnouncement() {
+    consumer.updateBeginningOffsets(Map.of(FIRST, 2L));
+    fenced.afterDeletionContinueWith(() -> 4);
+    nextPollReturns(List.of(record(3, 4)));
+    assertThatThrownBy(() -> fenced.admit(record(3, 4))).hasMessageContaining("offset 2 has no");
+  }
+
+  @Test
   void aRefusalForgetsNoTokenThatWasRead() {
     nextPollReturns(List.of(record(0, 9), record(1, 4), record(3, 4)));
     nextPollReturns(List.of());
