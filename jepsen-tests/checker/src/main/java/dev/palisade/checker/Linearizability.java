@@ -106,12 +106,14 @@ public final class Linearizability<S> {
   }
 
   /**
-   * Checks a history.
+   * Checks a history. It is undecided if the verdict depends on a meaning of null that the model
+   * leaves unspecified.
    *
    * @throws NotUnderstoodException if the model does not understand one of its calls, and no other
    *     object of the history violates the model
    */
   public Verdict check(History history) {
-    return new Check<>(model, options, history).run();
+    return BothMeaningsOfNil.check(model, options, history)
+        .orElseGet(() -> new Check<>(model, options, history).run());
   }
 }

@@ -3,6 +3,7 @@ package dev.palisade.checker;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,9 @@ public sealed interface Verdict {
     /** The thread was interrupted. */
     INTERRUPTED,
     /** No call says anything about the object; see {@link Verdict#demanding}. */
-    NOTHING_TO_JUDGE;
+    NOTHING_TO_JUDGE,
+    /** The verdict depends on what nil means, and the model does not say; see {@link NilRead}. */
+    AMBIGUOUS_NIL;
 
     /** The cause in words, such as {@code not applicable}. */
     @Override

@@ -10,6 +10,7 @@ import dev.palisade.checker.model.CasRegister;
 import dev.palisade.checker.model.CasRegister.FailedCas;
 import dev.palisade.checker.model.KeyValue;
 import dev.palisade.checker.model.Model;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.Register;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,9 +65,10 @@ class CorporaTest {
   private static Model<?> model(String words) {
     return switch (words) {
       case "cas-register (init nil; failed CAS is evidence)" ->
-          new CasRegister(null, FailedCas.EVIDENCE);
-      case "cas-register(0), failed cas dropped" -> new CasRegister(0L);
-      case "register(nil)" -> new Register(null);
+          new CasRegister(null, FailedCas.EVIDENCE, NilRead.ABSENT);
+      case "cas-register(0), failed cas dropped" ->
+          new CasRegister(0L, FailedCas.DROPPED, NilRead.ABSENT);
+      case "register(nil)" -> new Register(null, NilRead.ABSENT);
       case "kv get/put/append, init \"\"" -> new KeyValue();
       default -> throw new IllegalArgumentException("no model is known for '" + words + "'");
     };

@@ -16,6 +16,7 @@ import dev.palisade.checker.model.KeyValue;
 import dev.palisade.checker.model.Model;
 import dev.palisade.checker.model.MultiRegister;
 import dev.palisade.checker.model.Mutex;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.ReentrantMutex;
 import dev.palisade.checker.model.Register;
 import dev.palisade.checker.model.Semaphore;
@@ -49,24 +50,31 @@ final class ModelsUnderTest {
         new Subject("cas-register", new CasRegister(0L), ModelsUnderTest::cas),
         new Subject(
             "cas-register, failures count",
-            new CasRegister(null, CasRegister.FailedCas.EVIDENCE),
+            new CasRegister(null, CasRegister.FailedCas.EVIDENCE, NilRead.ABSENT),
             ModelsUnderTest::cas),
         new Subject("cas-register, unique writes", new CasRegister(0L), ModelsUnderTest::uniqueCas),
         new Subject("versioned-register", new VersionedRegister(0L), ModelsUnderTest::versioned),
-        new Subject("multi-register", new MultiRegister(Map.of("x", 1L)), ModelsUnderTest::multi),
+        new Subject(
+            "multi-register",
+            new MultiRegister(Map.of("x", 1L), null, NilRead.ABSENT),
+            ModelsUnderTest::multi),
         new Subject("mutex", new Mutex(), ModelsUnderTest::lock),
         new Subject("reentrant-mutex", new ReentrantMutex(2), ModelsUnderTest::lock),
         new Subject("semaphore", new Semaphore(2), ModelsUnderTest::semaphore),
         new Subject("set", new ElementSet(), ModelsUnderTest::set),
         new Subject(
-            "unordered-queue", new UnorderedQueue(), (r, n) -> queue(r, "enqueue", "dequeue")),
-        new Subject("fifo-queue", new FifoQueue(), (r, n) -> queue(r, "enqueue", "dequeue")),
-        new Subject("stack", new Stack(), (r, n) -> queue(r, "push", "pop")),
+            "unordered-queue",
+            new UnorderedQueue(NilRead.ABSENT),
+            (r, n) -> queue(r, "enqueue", "dequeue")),
+        new Subject(
+            "fifo-queue", new FifoQueue(NilRead.ABSENT), (r, n) -> queue(r, "enqueue", "dequeue")),
+        new Subject("stack", new Stack(NilRead.ABSENT), (r, n) -> queue(r, "push", "pop")),
         new Subject("counter", new Counter(), ModelsUnderTest::counter),
         new Subject("key-value", new KeyValue(), ModelsUnderTest::keyValue),
-        new Subject("fenced-register", new FencedRegister(), ModelsUnderTest::fenced),
+        new Subject("fenced-register", new FencedRegister(NilRead.ABSENT), ModelsUnderTest::fenced),
         new Subject("fenced-lock", new FencedLock(), ModelsUnderTest::fencedLock),
-        new Subject("transactions", new Transactions(), ModelsUnderTest::transactions));
+        new Subject(
+            "transactions", new Transactions(NilRead.ABSENT), ModelsUnderTest::transactions));
   }
 
   private static Request register(Random random, int number) {

@@ -136,6 +136,11 @@ class NilReadAgreementTest {
       boolean skips = subject.model.equals("counter") || subject.model.equals("key-value");
       boolean absent =
           skips && hasNilRead(history) ? unknown : agrees(subject, history, NilRead.ABSENT, seed);
+      if (!(skips && hasNilRead(history))) {
+        assertThat(check(subject, history, NilRead.UNSPECIFIED))
+            .as("%s, nil is unspecified, seed %d", subject, seed)
+            .isInstanceOf(commonVerdict(absent, unknown));
+      }
       violations += absent ? 0 : 1;
       differing += absent == unknown ? 0 : 1;
     }
@@ -149,19 +154,29 @@ class NilReadAgreementTest {
     boolean expected =
         BruteForce.isLinearizable(
             subject.meaning.apply(new Specifications(nilRead == NilRead.UNKNOWN)), history);
-    var parameters =
-        new Models.Parameters(subject.initial, nilRead, subject.failedCas, subject.permits);
-    Verdict verdict =
-        Linearizability.of(Models.named(subject.model, parameters))
-            .threads(1)
-            .evidence(Linearizability.Evidence.FAILING_CALL)
-            .check(history);
+    Verdict verdict = check(subject, history, nilRead);
     assertThat(verdict instanceof Verdict.Linearizable)
         .as(
             "%s, nil is %s; repeat with -Dtest=NilReadAgreementTest -Dpalisade.nil.seed=%d%n%s",
             subject, nilRead, seed, history.calls())
         .isEqualTo(expected);
     return expected;
+  }
+
+  private static Verdict check(Subject subject, History history, NilRead nilRead) {
+    var parameters =
+        new Models.Parameters(subject.initial, nilRead, subject.failedCas, subject.permits);
+    return Linearizability.of(Models.named(subject.model, parameters))
+        .threads(1)
+        .evidence(Linearizability.Evidence.FAILING_CALL)
+        .check(history);
+  }
+
+  private static Class<? extends Verdict> commonVerdict(boolean absent, boolean unknown) {
+    if (absent != unknown) {
+      return Verdict.Undecided.class;
+    }
+    return absent ? Verdict.Linearizable.class : Verdict.Violation.class;
   }
 
   private static boolean hasNilRead(History history) {

@@ -4,6 +4,7 @@ import dev.palisade.checker.check.JudgedCalls.Others;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.Ratio;
 import dev.palisade.checker.value.Tagged;
 import dev.palisade.checker.value.internal.Edn;
@@ -17,12 +18,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param total over all accounts
  * @param negative whether balances may be below 0
+ * @param nilRead how to interpret a read that returns null: as a bank without accounts, or as an
+ *     unknown result
  */
-public record Bank(long total, Negative negative) implements HistoryCheck {
+public record Bank(long total, Negative negative, NilRead nilRead) implements HistoryCheck {
   /** Whether balances may be below 0. */
   public enum Negative {
     ALLOWED,
     WRONG
+  }
+
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
+  public Bank(long total, Negative negative) {
+    this(total, negative, NilRead.UNSPECIFIED);
   }
 
   @Override
@@ -32,6 +40,10 @@ public record Bank(long total, Negative negative) implements HistoryCheck {
 
   @Override
   public Report check(History history) {
+    return NilReads.check(history, nilRead, Map.of(), this::checkSkippingNil);
+  }
+
+  private Report checkSkippingNil(History history) {
     Report.Notes notes = new Report.Notes(name());
     for (Call call : JudgedCalls.calls(history, notes, Set.of("read", "transfer"), Others.MATTER)) {
       if (call.f().equals("read") && call.outcome() == Outcome.OK && call.result() != null) {

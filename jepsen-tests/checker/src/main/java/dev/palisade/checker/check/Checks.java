@@ -1,6 +1,7 @@
 package dev.palisade.checker.check;
 
 import dev.palisade.checker.model.Model;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.Register;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,18 @@ public final class Checks {
    *
    * @param total over all accounts of a bank; null for other checks
    * @param model the object's model, for sequential consistency
+   * @param nilRead how to interpret a read that returns null, for the checks that {@linkplain
+   *     #takesNilRead take it}
    */
-  public record Parameters(@Nullable Long total, Model<?> model) {
+  public record Parameters(@Nullable Long total, Model<?> model, NilRead nilRead) {
     public Parameters {
       // A literal null that was written for the initial value selects this constructor.
       model = Objects.requireNonNullElseGet(model, () -> new Register(null));
+    }
+
+    /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
+    public Parameters(@Nullable Long total, Model<?> model) {
+      this(total, model, NilRead.UNSPECIFIED);
     }
 
     /**
@@ -60,23 +68,32 @@ public final class Checks {
           Map.ofEntries(
               rule("bank", of -> bank(of, Bank.Negative.WRONG), NO_READ),
               rule("bank-with-overdraft", of -> bank(of, Bank.Negative.ALLOWED), NO_READ),
-              rule("counter", of -> new CounterBounds(), NO_READ),
-              rule("eventual-counter", of -> new EventualCounter(), "no final read succeeded"),
+              rule("counter", of -> new CounterBounds(of.nilRead), NO_READ),
+              rule(
+                  "eventual-counter",
+                  of -> new EventualCounter(of.nilRead),
+                  "no final read succeeded"),
               rule(ListAppend.Isolation.READ_COMMITTED),
               rule(ListAppend.Isolation.SNAPSHOT_ISOLATION),
               rule(ListAppend.Isolation.SERIALIZABLE),
               rule(ListAppend.Isolation.STRICT_SERIALIZABLE),
               rule("long-fork", of -> new LongFork(), NO_READ),
-              rule("monotonic-reads", of -> new MonotonicReads(), "no read of a number succeeded"),
+              rule(
+                  "monotonic-reads",
+                  of -> new MonotonicReads(of.nilRead),
+                  "no read of a number succeeded"),
               rule(
                   SEQUENTIAL_CONSISTENCY,
                   Checks::sequential,
                   "no call succeeded with a result that the model uses"),
-              rule("set", of -> new SetCheck(), ADDS_AND_READS),
-              rule("set-full", of -> new SetFull(SetFull.Staleness.WRONG), ADDS_AND_READS),
+              rule("set", of -> new SetCheck(of.nilRead), ADDS_AND_READS),
+              rule(
+                  "set-full",
+                  of -> new SetFull(SetFull.Staleness.WRONG, of.nilRead),
+                  ADDS_AND_READS),
               rule(
                   "set-full-stale-reads",
-                  of -> new SetFull(SetFull.Staleness.ALLOWED),
+                  of -> new SetFull(SetFull.Staleness.ALLOWED, of.nilRead),
                   ADDS_AND_READS),
               rule("stats", of -> new Stats(), "no call of a client"),
               rule(
@@ -105,6 +122,14 @@ public final class Checks {
   /** Whether the check is the bank check, which needs a total. */
   public static boolean takesTotal(String name) {
     return name.startsWith("bank");
+  }
+
+  /** Whether the check uses {@link Parameters#nilRead}. A model has that parameter itself. */
+  public static boolean takesNilRead(String name) {
+    return takesTotal(name)
+        || name.startsWith("set")
+        || name.endsWith("counter")
+        || name.equals("monotonic-reads");
   }
 
   /**
@@ -143,6 +168,6 @@ public final class Checks {
     if (total == null) {
       throw new IllegalArgumentException("the bank check needs the total of all accounts");
     }
-    return new Bank(total, negative);
+    return new Bank(total, negative, of.nilRead);
   }
 }

@@ -5,6 +5,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.OpType;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.Ratio;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.Set;
@@ -13,9 +14,16 @@ import java.util.Set;
  * Checks a counter that starts at 0, with {@code add n} and {@code read}. A read must return at
  * least the sum of the adds that had certainly taken effect when it started, and at most the sum of
  * those that may have taken effect when it ended. Numbers of any kind are added exactly.
+ *
+ * @param nilRead how to interpret a read that returns null: as 0, or as an unknown result
  */
-public record CounterBounds() implements HistoryCheck {
+public record CounterBounds(NilRead nilRead) implements HistoryCheck {
   private static final String ADD = "add";
+
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
+  public CounterBounds() {
+    this(NilRead.UNSPECIFIED);
+  }
 
   @Override
   public String name() {
@@ -24,6 +32,10 @@ public record CounterBounds() implements HistoryCheck {
 
   @Override
   public Report check(History history) {
+    return NilReads.check(history, nilRead, 0L, this::checkSkippingNil);
+  }
+
+  private Report checkSkippingNil(History history) {
     Report.Notes notes = new Report.Notes(name());
     for (Call call : JudgedCalls.calls(history, notes, Set.of(ADD, "read"), Others.MATTER)) {
       boolean counts = call.f().equals(ADD) && call.outcome() != Outcome.FAILED;

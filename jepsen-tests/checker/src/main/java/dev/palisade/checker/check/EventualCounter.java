@@ -3,6 +3,7 @@ package dev.palisade.checker.check;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.internal.Edn;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -17,8 +18,10 @@ import java.util.Set;
  * sum of all acknowledged adds and of some of those with an unknown outcome. The final reads have
  * the field {@code final?}. If none has, they are the last calls of their processes that began
  * after all adds.
+ *
+ * @param nilRead how to interpret a read that returns null: as 0, or as an unknown result
  */
-record EventualCounter() implements HistoryCheck {
+record EventualCounter(NilRead nilRead) implements HistoryCheck {
   /** It keeps one bit for each possible sum. */
   private static final long MOST_SUMS = 1 << 22;
 
@@ -29,6 +32,10 @@ record EventualCounter() implements HistoryCheck {
 
   @Override
   public Report check(History history) {
+    return NilReads.check(history, nilRead, 0L, this::checkSkippingNil);
+  }
+
+  private Report checkSkippingNil(History history) {
     Report.Notes notes = new Report.Notes(name());
     List<Call> calls =
         JudgedCalls.calls(history, notes, Set.of("add", "read"), JudgedCalls.Others.MATTER);

@@ -4,6 +4,7 @@ import dev.palisade.checker.check.JudgedCalls.Others;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.Ratio;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.HashMap;
@@ -13,11 +14,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the numbers one process reads from a key never decrease, such as revisions. A read
- * that returns null does not count, and neither do other functions.
+ * Checks that the numbers one process reads from a key never decrease, such as revisions. Other
+ * functions do not count.
+ *
+ * @param nilRead how to interpret a read that returns null: as 0, or as an unknown result
  */
-public record MonotonicReads() implements HistoryCheck {
+public record MonotonicReads(NilRead nilRead) implements HistoryCheck {
   private record Reader(int process, @Nullable Object key) {}
+
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
+  public MonotonicReads() {
+    this(NilRead.UNSPECIFIED);
+  }
 
   @Override
   public String name() {
@@ -26,6 +34,10 @@ public record MonotonicReads() implements HistoryCheck {
 
   @Override
   public Report check(History history) {
+    return NilReads.check(history, nilRead, 0L, this::checkSkippingNil);
+  }
+
+  private Report checkSkippingNil(History history) {
     Report.Notes notes = new Report.Notes(name());
     Map<Reader, Ratio> highest = new HashMap<>();
     List<Call> reads = JudgedCalls.calls(history, notes, Set.of("read"), Others.DO_NOT_MATTER);

@@ -40,6 +40,16 @@ public record SequentialConsistency<S>(Model<S> model, int mostStates) implement
 
   @Override
   public Report check(History history) {
+    Report report = search(history);
+    Model<S> nilUnknown = model.withNilUnknown().orElse(null);
+    if (report.isValid() || nilUnknown == null) {
+      return report;
+    }
+    Report lenient = new SequentialConsistency<>(nilUnknown, mostStates).search(history);
+    return lenient.isValid() ? NilReads.agreed(report, lenient) : lenient;
+  }
+
+  private Report search(History history) {
     Report.Notes notes = new Report.Notes(name());
     Map<Integer, List<Call>> byProcess = new LinkedHashMap<>();
     Set<Object> keys = new HashSet<>();

@@ -4,11 +4,13 @@ import dev.palisade.checker.check.JudgedCalls.Others;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.Tagged;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * Checks a set whose elements are added by {@code add v} and read at the end by {@code read}. In
  * the last successful read, an acknowledged element that is missing is <em>lost</em>; one that was
  * never added is <em>unexpected</em>; one whose add crashed is <em>recovered</em>, which is
- * allowed. An element that was acknowledged only after that read began may be missing. A read that
- * returns null does not count.
+ * allowed. An element that was acknowledged only after that read began may be missing.
+ *
+ * @param nilRead how to interpret a read that returns null: as an empty set, or as an unknown
+ *     result
  */
-public record SetCheck() implements HistoryCheck {
+public record SetCheck(NilRead nilRead) implements HistoryCheck {
   /** Maelstrom adds an element by {@code broadcast}. */
   static final Set<String> FUNCTIONS = Set.of("add", "broadcast", "read");
 
@@ -36,6 +40,11 @@ public record SetCheck() implements HistoryCheck {
 
   private record Read(Set<@Nullable Object> elements, int begunAt, int line) {}
 
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
+  public SetCheck() {
+    this(NilRead.UNSPECIFIED);
+  }
+
   @Override
   public String name() {
     return "set";
@@ -43,6 +52,10 @@ public record SetCheck() implements HistoryCheck {
 
   @Override
   public Report check(History history) {
+    return NilReads.check(history, nilRead, List.of(), this::checkSkippingNil);
+  }
+
+  private Report checkSkippingNil(History history) {
     Report.Notes notes = new Report.Notes(name());
     Map<@Nullable Object, Added> added = new LinkedHashMap<>();
     Read last = null;

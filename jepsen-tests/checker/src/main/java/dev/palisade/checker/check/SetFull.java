@@ -4,6 +4,7 @@ import dev.palisade.checker.check.JudgedCalls.Others;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.Tagged;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.ArrayList;
@@ -21,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * starts later and misses it is <em>stale</em> if another read that starts after it returns the
  * element; otherwise the element is <em>lost</em>. An element is <em>unexpected</em> in a read that
  * ended before any add of it began, unless that add failed, and <em>duplicated</em> in a read that
- * lists it twice. A read that returns null does not count.
+ * lists it twice.
  *
  * @param staleness whether stale reads are violations, as in a linearizable set
+ * @param nilRead how to interpret a read that returns null: as an empty set, or as an unknown
+ *     result
  */
-public record SetFull(Staleness staleness) implements HistoryCheck {
+public record SetFull(Staleness staleness, NilRead nilRead) implements HistoryCheck {
   /** How to treat stale reads. */
   public enum Staleness {
     ALLOWED,
@@ -37,6 +40,11 @@ public record SetFull(Staleness staleness) implements HistoryCheck {
 
   private record Read(int begunAt, int endedAt, Set<@Nullable Object> elements, int line) {}
 
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
+  public SetFull(Staleness staleness) {
+    this(staleness, NilRead.UNSPECIFIED);
+  }
+
   @Override
   public String name() {
     return "set-full";
@@ -44,6 +52,10 @@ public record SetFull(Staleness staleness) implements HistoryCheck {
 
   @Override
   public Report check(History history) {
+    return NilReads.check(history, nilRead, List.of(), this::checkSkippingNil);
+  }
+
+  private Report checkSkippingNil(History history) {
     Report.Notes notes = new Report.Notes(name());
     Map<@Nullable Object, Integer> knownAt = new LinkedHashMap<>();
     Map<@Nullable Object, Integer> triedAt = new HashMap<>();

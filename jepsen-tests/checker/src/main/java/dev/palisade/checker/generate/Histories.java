@@ -55,7 +55,8 @@ public final class Histories<S> {
   }
 
   /**
-   * Determines by exhaustive search whether a history is linearizable.
+   * Determines by exhaustive search whether a history is linearizable. Generated histories record
+   * every result, so null is an absent value unless the model says otherwise.
    *
    * @throws IllegalArgumentException if it has more than {@link #MOST_LABELLED_CALLS}
    * @throws IllegalStateException if the search takes more than a minute
@@ -75,6 +76,8 @@ public final class Histories<S> {
     return switch (verdict) {
       case Verdict.Linearizable linearizable -> new Labelled(history, fault, true);
       case Verdict.Violation violation -> new Labelled(history, fault, false);
+      case Verdict.Undecided open when open.cause() == Verdict.Cause.AMBIGUOUS_NIL ->
+          new Labelled(history, fault, false);
       case Verdict.Undecided(var algorithm, var cause, var detail) ->
           throw new IllegalStateException("undecided: " + cause + ", " + detail);
     };

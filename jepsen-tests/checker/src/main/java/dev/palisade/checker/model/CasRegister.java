@@ -4,6 +4,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.Outcome;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,9 @@ public record CasRegister(@Nullable Object initialValue, FailedCas failedCas, Ni
     EVIDENCE
   }
 
-  /** Creates a register that may be empty; a read of null observes that. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public CasRegister(@Nullable Object initialValue, FailedCas failedCas) {
-    this(initialValue, failedCas, NilRead.ABSENT);
+    this(initialValue, failedCas, NilRead.UNSPECIFIED);
   }
 
   /** The same register, ignoring failed compare-and-sets. */
@@ -37,6 +38,11 @@ public record CasRegister(@Nullable Object initialValue, FailedCas failedCas, Ni
   @Override
   public String name() {
     return "cas-register";
+  }
+
+  @Override
+  public Optional<Model<Register.Holding>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new CasRegister(initialValue, failedCas, NilRead.UNKNOWN));
   }
 
   @Override

@@ -5,25 +5,31 @@ import dev.palisade.checker.value.Exact;
 import dev.palisade.checker.value.internal.Edn;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A counter that starts at 0: {@code add n}, where n may be negative, and {@code read}. Numbers may
  * have any size.
  *
- * @param nilRead how to interpret a read that returns null; without it, such a read is not
- *     understood
+ * @param nilRead how to interpret a read that returns null; unless it is unknown, such a read is
+ *     not understood
  */
 public record Counter(NilRead nilRead) implements Model<Object> {
 
-  /** Creates a counter whose results are all recorded. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public Counter() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   @Override
   public String name() {
     return "counter";
+  }
+
+  @Override
+  public Optional<Model<Object>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new Counter(NilRead.UNKNOWN));
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.palisade.checker.value.internal.Edn;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +18,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record ElementSet(NilRead nilRead) implements Model<Set<Object>> {
 
-  /** Creates a set for which a read of null means that it is empty. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public ElementSet() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   @Override
   public String name() {
     return "set";
+  }
+
+  @Override
+  public Optional<Model<Set<Object>>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new ElementSet(NilRead.UNKNOWN));
   }
 
   @Override

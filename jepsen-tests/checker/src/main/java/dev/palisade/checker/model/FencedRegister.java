@@ -4,6 +4,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.Outcome;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record FencedRegister(NilRead nilRead) implements RevisionedModel<FencedRegister.Fenced> {
 
-  /** Creates a register that may be empty; a read of null observes that. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public FencedRegister() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   /**
@@ -43,6 +44,11 @@ public record FencedRegister(NilRead nilRead) implements RevisionedModel<FencedR
   @Override
   public String name() {
     return "fenced-register";
+  }
+
+  @Override
+  public Optional<Model<Fenced>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new FencedRegister(NilRead.UNKNOWN));
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,14 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record FifoQueue(NilRead nilRead) implements Model<List<Object>> {
 
-  /** Creates a queue whose {@code dequeue} returns null when it is empty. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public FifoQueue() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   @Override
   public String name() {
     return "fifo-queue";
+  }
+
+  @Override
+  public Optional<Model<List<Object>>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new FifoQueue(NilRead.UNKNOWN));
   }
 
   @Override

@@ -3,25 +3,31 @@ package dev.palisade.checker.model;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A map from keys to strings, each initially empty: {@code get}, {@code put s}, {@code append s}.
  * Each key is checked separately.
  *
- * @param nilRead how to interpret a {@code get} that returns null; without it, such a result is not
- *     understood
+ * @param nilRead how to interpret a {@code get} that returns null; unless it is unknown, such a
+ *     result is not understood
  */
 public record KeyValue(NilRead nilRead) implements Model<String> {
 
-  /** Creates a map whose results are all recorded. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public KeyValue() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   @Override
   public String name() {
     return "key-value";
+  }
+
+  @Override
+  public Optional<Model<String>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new KeyValue(NilRead.UNKNOWN));
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.Outcome;
 import dev.palisade.checker.value.Unread;
 import dev.palisade.checker.value.internal.Edn;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +98,15 @@ public interface Model<S> {
     return unread == null || relevance(call) == Relevance.IRRELEVANT
         ? null
         : unread + " is not understood: " + unread.reason();
+  }
+
+  /**
+   * The same model with {@link NilRead#UNKNOWN}, if this one leaves the meaning of null {@linkplain
+   * NilRead#UNSPECIFIED unspecified}; otherwise empty. It must allow every order that this one
+   * allows. A check then reports only a verdict on which both agree.
+   */
+  default Optional<Model<S>> withNilUnknown() {
+    return Optional.empty();
   }
 
   /** A description of a state, for drawings and evidence. */

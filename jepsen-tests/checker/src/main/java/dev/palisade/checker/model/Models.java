@@ -52,20 +52,20 @@ public final class Models {
   public record Parameters(
       @Nullable Object initialValue, NilRead nilRead, FailedCas failedCas, int permits) {
     /**
-     * Defaults: registers start with nil and may read it, failed compare-and-sets are ignored, one
-     * permit.
+     * Defaults: registers start with nil, the meaning of a read of nil is unspecified, failed
+     * compare-and-sets are ignored, one permit.
      */
     public static final Parameters STANDARD =
-        new Parameters(null, NilRead.ABSENT, FailedCas.DROPPED, 1);
+        new Parameters(null, NilRead.UNSPECIFIED, FailedCas.DROPPED, 1);
 
     /**
-     * Parameters with which a read of null means that there is no value.
+     * Parameters that leave the meaning of a read of null unspecified.
      *
      * @deprecated use the constructor that also takes {@code nilRead}
      */
     @Deprecated
     public Parameters(@Nullable Object initialValue, FailedCas failedCas, int permits) {
-      this(initialValue, NilRead.ABSENT, failedCas, permits);
+      this(initialValue, NilRead.UNSPECIFIED, failedCas, permits);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +31,9 @@ public record MultiRegister(
     NIL
   }
 
-  /** Creates registers that may be empty; a read of null observes that. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public MultiRegister(Map<Object, Object> initialValues) {
-    this(initialValues, null, NilRead.ABSENT);
+    this(initialValues, null, NilRead.UNSPECIFIED);
   }
 
   /** Copies the initial values. */
@@ -43,6 +44,12 @@ public record MultiRegister(
   @Override
   public String name() {
     return "multi-register";
+  }
+
+  @Override
+  public Optional<Model<Map<Object, Object>>> withNilUnknown() {
+    return Shapes.ifUnspecified(
+        nilRead, new MultiRegister(initialValues, everyOther, NilRead.UNKNOWN));
   }
 
   /** The registers whose value differs from that of all others. */

@@ -4,6 +4,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 public record Register(@Nullable Object initialValue, NilRead nilRead)
     implements RegisterAccess<Register.Holding> {
 
-  /** Creates a register that may be empty; a read of null observes that. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public Register(@Nullable Object initialValue) {
-    this(initialValue, NilRead.ABSENT);
+    this(initialValue, NilRead.UNSPECIFIED);
   }
 
   /** The value of a register. */
@@ -31,6 +32,11 @@ public record Register(@Nullable Object initialValue, NilRead nilRead)
   @Override
   public String name() {
     return "register";
+  }
+
+  @Override
+  public Optional<Model<Holding>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new Register(initialValue, NilRead.UNKNOWN));
   }
 
   @Override

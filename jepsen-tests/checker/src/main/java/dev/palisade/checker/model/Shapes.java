@@ -5,6 +5,7 @@ import dev.palisade.checker.history.Outcome;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the form of arguments and results, with messages for users. */
@@ -69,6 +70,11 @@ final class Shapes {
       Call call, boolean observation, NilRead nilRead, Relevance otherwise) {
     boolean unknown = !answered(call) || (call.result() == null && nilRead == NilRead.UNKNOWN);
     return observation && unknown ? Relevance.IRRELEVANT : otherwise;
+  }
+
+  /** The answer to {@link Model#withNilUnknown}. */
+  static <S> Optional<Model<S>> ifUnspecified(NilRead nilRead, Model<S> withNilUnknown) {
+    return nilRead == NilRead.UNSPECIFIED ? Optional.of(withNilUnknown) : Optional.empty();
   }
 
   /** Whether it is known what was removed: an element, or nothing because there was none. */

@@ -2,6 +2,7 @@ package dev.palisade.checker.model;
 
 import dev.palisade.checker.history.Call;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record Stack(NilRead nilRead) implements Model<List<Object>> {
 
-  /** Creates a stack whose {@code pop} returns null when it is empty. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public Stack() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   @Override
   public String name() {
     return "stack";
+  }
+
+  @Override
+  public Optional<Model<List<Object>>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new Stack(NilRead.UNKNOWN));
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.palisade.checker.value.internal.Edn;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Transactions(NilRead nilRead) implements RevisionedModel<Transactions.Store> {
 
-  /** Creates a store in which a read of null means that the key does not exist. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public Transactions() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   /** The existing keys, and the revision. */
@@ -35,6 +36,11 @@ public record Transactions(NilRead nilRead) implements RevisionedModel<Transacti
   @Override
   public String name() {
     return "transactions";
+  }
+
+  @Override
+  public Optional<Model<Store>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new Transactions(NilRead.UNKNOWN));
   }
 
   @Override

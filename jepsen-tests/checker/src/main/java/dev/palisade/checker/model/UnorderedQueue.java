@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +17,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record UnorderedQueue(NilRead nilRead) implements Model<Map<Object, Integer>> {
 
-  /** Creates a queue whose {@code dequeue} returns null when it is empty. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public UnorderedQueue() {
-    this(NilRead.ABSENT);
+    this(NilRead.UNSPECIFIED);
   }
 
   @Override
   public String name() {
     return "unordered-queue";
+  }
+
+  @Override
+  public Optional<Model<Map<Object, Integer>>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new UnorderedQueue(NilRead.UNKNOWN));
   }
 
   @Override

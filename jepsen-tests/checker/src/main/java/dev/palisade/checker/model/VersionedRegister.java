@@ -4,6 +4,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public record VersionedRegister(@Nullable Object initialValue, NilRead nilRead)
     implements RevisionedModel<VersionedRegister.Versioned> {
 
-  /** Creates a register that may be empty; a read of null observes that. */
+  /** Leaves the meaning of null {@linkplain NilRead#UNSPECIFIED unspecified}. */
   public VersionedRegister(@Nullable Object initialValue) {
-    this(initialValue, NilRead.ABSENT);
+    this(initialValue, NilRead.UNSPECIFIED);
   }
 
   /** A value and the number of changes so far. */
@@ -34,6 +35,11 @@ public record VersionedRegister(@Nullable Object initialValue, NilRead nilRead)
   @Override
   public String name() {
     return "versioned-register";
+  }
+
+  @Override
+  public Optional<Model<Versioned>> withNilUnknown() {
+    return Shapes.ifUnspecified(nilRead, new VersionedRegister(initialValue, NilRead.UNKNOWN));
   }
 
   @Override

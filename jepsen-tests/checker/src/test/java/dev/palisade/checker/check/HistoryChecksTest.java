@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.checker.check.Report.Result;
 import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.checker.history.History;
+import dev.palisade.checker.model.NilRead;
 import org.junit.jupiter.api.Test;
 
 /** Histories are written with one call per line: process, f, argument, outcome, result. */
@@ -169,10 +170,11 @@ class HistoryChecksTest {
   }
 
   @Test
-  void aReadOfNilIsIgnored() {
+  void aReadOfNilIsIgnoredIfItIsUnknown() {
     assertValid(new LongFork().check(calls("0 read nil ok {1 5}", "1 read nil ok nil")));
     assertValid(
-        new Bank(1, Bank.Negative.WRONG).check(calls("0 read nil ok {1 1}", "1 read nil ok nil")));
+        new Bank(1, Bank.Negative.WRONG, NilRead.UNKNOWN)
+            .check(calls("0 read nil ok {1 1}", "1 read nil ok nil")));
   }
 
   @Test

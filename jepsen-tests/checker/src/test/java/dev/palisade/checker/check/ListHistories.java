@@ -41,7 +41,7 @@ final class ListHistories {
       List<List<?>> answered = new ArrayList<>();
       for (int left = 1 + random.nextInt(4); left > 0; left--) {
         long key = number / 25L + random.nextInt(8);
-        List<Long> list = lists.computeIfAbsent(key, _ -> new ArrayList<>());
+        List<Long> list = lists.computeIfAbsent(key, unseen -> new ArrayList<>());
         boolean reads = random.nextBoolean();
         if (!reads) {
           list.add((long) list.size());

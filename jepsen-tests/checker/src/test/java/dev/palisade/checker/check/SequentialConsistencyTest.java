@@ -8,13 +8,14 @@ import dev.palisade.checker.generate.Histories;
 import dev.palisade.checker.generate.Shape;
 import dev.palisade.checker.generate.Workloads;
 import dev.palisade.checker.history.History;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.Register;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SequentialConsistencyTest {
   private static final SequentialConsistency<Register.Holding> CHECK =
-      new SequentialConsistency<>(new Register(null), 100_000);
+      new SequentialConsistency<>(new Register(null, NilRead.ABSENT), 100_000);
 
   @Test
   void aStaleReadOfAnotherProcessIsAllowed() {

@@ -112,7 +112,8 @@ class EveryFormTest {
         int number = op.process();
         if (history.processNames().containsKey(number)) {
           number =
-              numbers.computeIfAbsent(number, _ -> ProcessNumbers.FIRST_NAMED + numbers.size());
+              numbers.computeIfAbsent(
+                  number, unseen -> ProcessNumbers.FIRST_NAMED + numbers.size());
           renumbered.named(number, history.processName(op.process()));
         }
         renumbered.add(

@@ -16,6 +16,7 @@ import dev.palisade.checker.model.FifoQueue;
 import dev.palisade.checker.model.KeyValue;
 import dev.palisade.checker.model.Model;
 import dev.palisade.checker.model.Mutex;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.Register;
 import java.util.List;
 import java.util.Optional;
@@ -43,12 +44,12 @@ class HistoriesTest {
   static List<Subject<?>> subjects() {
     Set<Fault> reads = Set.of(Fault.STALE_READ, Fault.LOST_WRITE, Fault.PHANTOM_READ);
     return List.of(
-        new Subject<>(new Register(null), Workloads.register(), reads),
+        new Subject<>(new Register(null, NilRead.ABSENT), Workloads.register(), reads),
         new Subject<>(new CasRegister(0L), Workloads.casRegister(), reads),
         new Subject<>(new Counter(), Workloads.counter(), Set.of(Fault.DUPLICATED_EFFECT)),
         new Subject<>(new ElementSet(), Workloads.set(), reads),
         new Subject<>(
-            new FifoQueue(),
+            new FifoQueue(NilRead.ABSENT),
             Workloads.fifoQueue(),
             Set.of(Fault.LOST_WRITE, Fault.DUPLICATED_EFFECT)),
         new Subject<>(new KeyValue(), Workloads.keyValue(), Set.of(Fault.DUPLICATED_EFFECT)),

@@ -8,6 +8,7 @@ import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Op;
 import dev.palisade.checker.history.OpType;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.Register;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,8 @@ class HtmlReportTest {
   }
 
   private static String page(String title, History history) {
-    return HtmlReport.of(title, history, Linearizability.of(new Register(null)).check(history));
+    return HtmlReport.of(
+        title, history, Linearizability.of(new Register(null, NilRead.ABSENT)).check(history));
   }
 
   /** The page's DOM after its script has run. */

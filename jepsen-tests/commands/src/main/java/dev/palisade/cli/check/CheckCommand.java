@@ -221,7 +221,7 @@ public final class CheckCommand implements Callable<Integer> {
     History history = content.history();
     boolean ofOneObject = name.equals(Checks.SEQUENTIAL_CONSISTENCY);
     Checks.Parameters parameters =
-        new Checks.Parameters(total, choice.modelOr("register", content));
+        new Checks.Parameters(total, choice.modelOr("register", content), choice.nilRead());
     HistoryCheck whole = Checks.named(name, parameters, perKey);
     HistoryCheck byKey = Checks.named(name, parameters, !ofOneObject);
     return (file, began) -> {

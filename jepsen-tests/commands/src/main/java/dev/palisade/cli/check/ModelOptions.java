@@ -12,7 +12,6 @@ import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.value.Symbol;
 import dev.palisade.checker.value.Unread;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +66,8 @@ final class ModelOptions {
       paramLabel = "MEANING",
       description =
           "What a read that returns nil means: unknown (its answer was not recorded, as in Knossos)"
-              + " or absent (there was no value). Default: unknown if --initial gives a value,"
-              + " otherwise absent.")
+              + " or absent (there was no value). Without it, a history whose verdict depends on"
+              + " that is undecided.")
   private @Nullable Nil nilRead;
 
   @Option(
@@ -142,7 +141,7 @@ final class ModelOptions {
             : failedCas == Failed.evidence;
     FailedCas failed = evidence ? FailedCas.EVIDENCE : FailedCas.DROPPED;
     Object value = initial == null ? null : parse(initial, file.format());
-    return Models.named(chosen, new Models.Parameters(value, nilRead(value), failed, permits));
+    return Models.named(chosen, new Models.Parameters(value, nilRead(), failed, permits));
   }
 
   /** With an error, it may have failed for another reason than the value. */
@@ -152,13 +151,13 @@ final class ModelOptions {
         .anyMatch(at -> history.op(at).extra().containsKey("error"));
   }
 
-  /** If there is an initial value, nil cannot mean that there is none. */
-  private NilRead nilRead(@Nullable Object value) {
-    if (nilRead != null) {
-      return nilRead == Nil.unknown ? NilRead.UNKNOWN : NilRead.ABSENT;
-    }
-    boolean holds = value != null && !(value instanceof Map<?, ?> map && map.isEmpty());
-    return holds ? NilRead.UNKNOWN : NilRead.ABSENT;
+  /** What a read of nil means. */
+  NilRead nilRead() {
+    return switch (nilRead) {
+      case null -> NilRead.UNSPECIFIED;
+      case unknown -> NilRead.UNKNOWN;
+      case absent -> NilRead.ABSENT;
+    };
   }
 
   private @Nullable Object parse(String text, HistoryFormat format) {

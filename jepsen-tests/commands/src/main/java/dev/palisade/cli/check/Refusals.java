@@ -62,7 +62,9 @@ record Refusals(ParseResult given, ModelOptions choice, @Nullable String check) 
     }
     refuse(List.of("--model"), "the check '" + name + "' has no model");
     for (Parameter each : Parameter.values()) {
-      refuse(List.of(each.option()), "the check '" + name + "' has no model");
+      if (each != Parameter.NIL_READ || !Checks.takesNilRead(name)) {
+        refuse(List.of(each.option()), "the check '" + name + "' has no model");
+      }
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files from other tools, and the verdicts on them. */
@@ -43,9 +44,52 @@ class CheckFilesTest {
     for (String model : List.of("register", "cas-register")) {
       assertThat(edn("--model", model, "--nil-read", "unknown", "h")).isEqualTo(ExitCode.OK);
       assertThat(edn("--model", model, "--nil-read", "absent", "h")).isEqualTo(ExitCode.VIOLATION);
-      assertThat(edn("--model", model, "h")).isEqualTo(ExitCode.VIOLATION);
-      assertThat(edn("--model", model, "--initial", "0", "h")).isEqualTo(ExitCode.OK);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--model register h",
+        "--model register --initial 0 h",
+        "--model cas-register --initial 0 h",
+        "--check sequential-consistency --initial 0 h"
+      })
+  void aVerdictThatDependsOnTheMeaningOfNilIsUndecidedAndSaysHowToChoose(String arguments)
+      throws IOException {
+    write("h", WRITE + "\n" + NIL_READ.replace("process 1", "process 0"));
+    assertThat(edn(arguments.split(" ", -1))).isEqualTo(ExitCode.UNDECIDED);
+    assertThat(text(err)).contains("ambiguous nil", "--nil-read unknown or absent");
+    write("h", WRITE + NIL_READ + READ_2);
+    assertThat(edn(arguments.split(" ", -1))).isEqualTo(ExitCode.VIOLATION);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--check set, [1]",
+    "--check set-full, [1]",
+    "--check set-full-stale-reads, [1]",
+    "--model set, [1]",
+    "--check counter, 1",
+    "--check eventual-counter, 1",
+    "--check monotonic-reads, 1",
+    "--check bank --total 1, {:a 1}",
+    "--check bank-with-overdraft --total 1, {:a 1}"
+  })
+  void anObjectThatEndsAsNilPassesNoCheckUnlessNilIsUnknown(String check, String before)
+      throws IOException {
+    String read = NIL_READ.replace("value nil", "value " + before);
+    String add = check.contains("bank") ? "" : WRITE.replace(":write", ":add");
+    write(
+        "h",
+        add
+            + read
+            + NIL_READ.replace(
+                "process 1", check.contains("eventual") ? "process 2" : "process 1"));
+    assertThat(edn((check + " h").split(" ", -1))).isEqualTo(ExitCode.UNDECIDED);
+    assertThat(text(err)).contains("ambiguous nil", "--nil-read unknown or absent");
+    assertThat(edn((check + " --nil-read absent h").split(" ", -1))).isEqualTo(ExitCode.VIOLATION);
+    assertThat(edn((check + " --nil-read unknown h").split(" ", -1))).isEqualTo(ExitCode.OK);
   }
 
   @Test
@@ -74,7 +118,7 @@ class CheckFilesTest {
         "--model register --login file",
         "--check set --model register",
         "--check set --initial 0",
-        "--check set --nil-read absent",
+        "--check unique-ids --nil-read absent",
         "--check set --total 5",
         "--check set --algorithm wgl",
         "--check set --memory 5",

@@ -4,6 +4,7 @@ import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Op;
 import dev.palisade.checker.history.OpType;
 import dev.palisade.checker.model.KeyValue;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -60,7 +61,8 @@ public record AppendWorkload() implements Workload {
   @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
     return List.of(
-        judging.linearizable("append: linearizable per list", new KeyValue(), asTexts(history)),
+        judging.linearizable(
+            "append: linearizable per list", new KeyValue(NilRead.ABSENT), asTexts(history)),
         new AppendedLists(history).result(judging));
   }
 

@@ -2,6 +2,7 @@ package dev.palisade.harness.workload;
 
 import dev.palisade.checker.check.Bank;
 import dev.palisade.checker.history.History;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -62,7 +63,7 @@ public record BankWorkload() implements Workload {
 
   @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
-    Bank bank = new Bank(ACCOUNTS * EACH, Bank.Negative.WRONG);
+    Bank bank = new Bank(ACCOUNTS * EACH, Bank.Negative.WRONG, NilRead.ABSENT);
     return List.of(judging.rule("bank: the total never changes", bank, history));
   }
 }

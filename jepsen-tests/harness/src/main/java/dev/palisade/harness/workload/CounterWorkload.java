@@ -5,6 +5,7 @@ import dev.palisade.checker.check.HistoryCheck;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Op;
 import dev.palisade.checker.history.OpType;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -66,7 +67,7 @@ public record CounterWorkload() implements Workload {
 
   @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
-    HistoryCheck bounds = HistoryCheck.independent(new CounterBounds());
+    HistoryCheck bounds = HistoryCheck.independent(new CounterBounds(NilRead.ABSENT));
     return List.of(
         judging.rule(
             "counter: within the bounds of certain and possible adds", bounds, counted(history)),

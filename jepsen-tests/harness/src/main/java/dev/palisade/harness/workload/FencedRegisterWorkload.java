@@ -2,6 +2,7 @@ package dev.palisade.harness.workload;
 
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.model.FencedRegister;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -74,7 +75,9 @@ public record FencedRegisterWorkload() implements Workload {
     String summary = "%,d writes with a stale token: %s, none landed";
     return List.of(
         judging.linearizable(
-            "fenced register: linearizable per key", new FencedRegister(), Presented.of(history)),
+            "fenced register: linearizable per key",
+            new FencedRegister(NilRead.ABSENT),
+            Presented.of(history)),
         stale.result(
             "fenced register: no stale write lands",
             summary.formatted(stale.trials(), stale.refusals()),

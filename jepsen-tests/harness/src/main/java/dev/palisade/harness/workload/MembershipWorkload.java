@@ -2,6 +2,7 @@ package dev.palisade.harness.workload;
 
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.model.CasRegister;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -71,7 +72,9 @@ public record MembershipWorkload() implements Workload {
     History registers = Rewritten.only(history, f -> !f.equals("members"));
     return List.of(
         judging.linearizable(
-            "membership: registers are linearizable", new CasRegister(null), registers),
+            "membership: registers are linearizable",
+            new CasRegister(null, CasRegister.FailedCas.DROPPED, NilRead.ABSENT),
+            registers),
         new ReportedMemberships(history).result(judging));
   }
 }

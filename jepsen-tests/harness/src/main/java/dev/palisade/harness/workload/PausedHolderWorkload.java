@@ -2,6 +2,7 @@ package dev.palisade.harness.workload;
 
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.model.FencedRegister;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.verdict.CheckResult;
 import dev.palisade.harness.verdict.Judging;
@@ -95,7 +96,9 @@ public record PausedHolderWorkload() implements Workload {
             pauses.landedBefore());
     return List.of(
         judging.linearizable(
-            name + ": linearizable per key", new FencedRegister(), Presented.of(seen)),
+            name + ": linearizable per key",
+            new FencedRegister(NilRead.ABSENT),
+            Presented.of(seen)),
         stale.result(name + ": no stale write lands", summary, figures, seen, judging));
   }
 }

@@ -2,6 +2,7 @@ package dev.palisade.harness.workload;
 
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.model.CasRegister;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -64,7 +65,7 @@ public record RegisterWorkload() implements Workload {
 
   @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
-    CasRegister model = new CasRegister(null);
+    CasRegister model = new CasRegister(null, CasRegister.FailedCas.DROPPED, NilRead.ABSENT);
     return List.of(judging.linearizable("register: linearizable per key", model, history));
   }
 }

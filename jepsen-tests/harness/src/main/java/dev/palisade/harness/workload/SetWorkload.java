@@ -4,6 +4,7 @@ import dev.palisade.checker.check.HistoryCheck;
 import dev.palisade.checker.check.SetCheck;
 import dev.palisade.checker.check.SetFull;
 import dev.palisade.checker.history.History;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
@@ -60,10 +61,13 @@ public record SetWorkload() implements Workload {
   @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
     History allAlong = Rewritten.only(history, f -> !f.equals("final"));
-    HistoryCheck full = HistoryCheck.independent(new SetFull(SetFull.Staleness.WRONG));
+    HistoryCheck full =
+        HistoryCheck.independent(new SetFull(SetFull.Staleness.WRONG, NilRead.ABSENT));
     return List.of(
         judging.rule(
-            "set: every acknowledged element is in the set", new SetCheck(), atTheEnd(history)),
+            "set: every acknowledged element is in the set",
+            new SetCheck(NilRead.ABSENT),
+            atTheEnd(history)),
         judging.rule("set: no read misses a known element", full, allAlong));
   }
 

@@ -1,6 +1,7 @@
 package dev.palisade.harness.workload;
 
 import dev.palisade.checker.history.History;
+import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.model.Register;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
@@ -71,7 +72,9 @@ public record StaleReadsWorkload() implements Workload {
     History linearizable = Rewritten.only(history, f -> !f.equals("stale-read"));
     return List.of(
         judging.linearizable(
-            "stale reads: all other reads are linearizable", new Register(null), linearizable),
+            "stale reads: all other reads are linearizable",
+            new Register(null, NilRead.ABSENT),
+            linearizable),
         new StaleAnswers(history).result(judging));
   }
 }

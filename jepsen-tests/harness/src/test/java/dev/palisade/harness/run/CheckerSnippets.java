@@ -55,7 +55,7 @@ final class CheckerSnippets {
     switch (verdict) {
       case Linearizable yes -> System.out.println("possible in this order: " + yes.order());
       case Violation no -> System.out.println(no.failing() + " is impossible: " + no.states());
-      case Undecided unknown -> System.out.println("out of time or memory: " + unknown.detail());
+      case Undecided unknown -> System.out.println("undecided: " + unknown.detail());
     }
   }
 
