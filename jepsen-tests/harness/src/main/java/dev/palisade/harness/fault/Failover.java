@@ -91,10 +91,8 @@ final class Failover {
     String name = "failover: the leader is " + kind.participle();
     cluster.nodes().forEach(node -> run.open(node).ifPresent(client -> clients.put(node, client)));
     if (clients.isEmpty()) {
-      return CheckResult.nothingToJudge(
-          name,
-          "this system has no client that calls a single node, so no failover was forced",
-          figures);
+      awaitWorkloads();
+      return new ForcedReaction(kind, cluster, run, nemesis, patience).force(name);
     }
     try {
       awaitWorkloads();

@@ -11,6 +11,16 @@ public interface RunClients {
   /** How many operations of the workloads have succeeded so far. */
   long successes();
 
+  /** How many have certainly failed so far. */
+  default long failures() {
+    return 0;
+  }
+
+  /** How many have ended with an unknown outcome so far. */
+  default long unknownOutcomes() {
+    return 0;
+  }
+
   /** Whether an operation that began before this time of the run has not ended yet. */
   default boolean hasCallOpenSince(long nanos) {
     return false;

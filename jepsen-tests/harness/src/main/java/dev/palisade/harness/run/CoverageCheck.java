@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,6 +20,8 @@ import java.util.TreeMap;
  */
 final class CoverageCheck {
   private static final int MOST_TOLD = 3;
+
+  private static final Set<String> PAUSES_AND_KILLS = Set.of("pause", "kill", "kill-all");
 
   private CoverageCheck() {}
 
@@ -126,6 +129,25 @@ final class CoverageCheck {
         ? Optional.empty()
         : Optional.of(
             undecided("faults were injected", String.join("; ", why), Map.of("faults", done)));
+  }
+
+  /**
+   * Partitions, pauses or kills that achieved nothing. Other faults, such as a slow disk, are meant
+   * to pass unnoticed. A forced failover shows an effect, or is undecided itself.
+   *
+   * @param random what the random faults achieved
+   */
+  static Optional<CheckResult> effect(FaultTimes faults, Achieved random) {
+    boolean wasForced =
+        faults.failovers().stream()
+            .anyMatch(each -> each.outcome() != CheckResult.Outcome.NOTHING_TO_JUDGE);
+    boolean shouldDisrupt =
+        faults.counts().keySet().stream()
+            .anyMatch(name -> name.startsWith("partition-") || PAUSES_AND_KILLS.contains(name));
+    return shouldDisrupt && !wasForced && random.isNothing()
+        ? Optional.of(
+            undecided("faults had an effect", Achieved.NOTHING, Map.of("faults", random.faults())))
+        : Optional.empty();
   }
 
   private static CheckResult undecided(String name, String why, Map<String, Object> figures) {

@@ -30,6 +30,10 @@ final class Results {
   private final RunFile run;
   private final History history;
   private final FaultTimes faults;
+  private final LeaderHistory leaders;
+
+  /** What the random faults achieved; empty if the run had none. */
+  private final Optional<Achieved> random;
 
   private Results(RunDirectory directory) throws IOException {
     this.directory = directory;
@@ -43,6 +47,15 @@ final class Results {
       throw new IOException(directory.history() + ", " + e.getMessage(), e);
     }
     this.faults = FaultTimes.read(directory.faults());
+    this.leaders = LeaderHistory.read(directory.nodes());
+    // Parts must add up to the totals. Runs of 0.4.0 and older have none, and keep their counts.
+    if (faults.randomFrom().isPresent()) {
+      leaders.addThoseOf(history);
+      long from = faults.randomFrom().getAsLong();
+      this.random = Optional.of(Achieved.between(from, Long.MAX_VALUE, faults, leaders, history));
+    } else {
+      this.random = Optional.empty();
+    }
   }
 
   /**
@@ -104,6 +117,7 @@ final class Results {
           new ConditionChecks(history, LeaderHistory.read(directory.nodes())).judge(faults, run));
     }
     CoverageCheck.faults(run, faults).ifPresent(checks::add);
+    random.flatMap(achieved -> CoverageCheck.effect(faults, achieved)).ifPresent(checks::add);
     Optional<UnderAttack> attacks = UnderAttack.of(directory, faults);
     checks.addAll(attacks.isPresent() ? attacks.get().judge() : UnderAttack.unattacked(run));
     checks.addAll(GrowthCheck.judge(directory.usage()));
@@ -146,12 +160,6 @@ final class Results {
   private Map<String, @Nullable Object> fields(List<CheckResult> checks, RunOutcome outcome)
       throws IOException {
     Figures figures = new Figures(history);
-    LeaderHistory leaders = LeaderHistory.read(directory.nodes());
-    // Parts must add up to the totals. Runs of 0.4.0 and older have none, and keep their counts.
-    boolean hasParts = faults.randomFrom().isPresent();
-    if (hasParts) {
-      leaders.addThoseOf(history);
-    }
     CheckResult.Outcome verdict = CheckResult.worst(checks);
     if (outcome.interrupted() && verdict == CheckResult.Outcome.VERIFIED) {
       verdict = CheckResult.Outcome.UNDECIDED;
@@ -169,7 +177,7 @@ final class Results {
     fields.put("operations", operations);
     fields.put("throughput", Math.round(figures.perSecond() * 10) / 10.0);
     fields.put("latencies", figures.latencies());
-    fields.put("leaders", hasParts ? leaders.leaders() : leaders.polledLeaders());
+    fields.put("leaders", random.isPresent() ? leaders.leaders() : leaders.polledLeaders());
     fields.put("terms", leaders.terms());
     fields.put("faults", faults.counts());
     fields.put("timesHealed", (long) healed.size());
@@ -182,14 +190,13 @@ final class Results {
     if (outcome.interrupted()) {
       notes.add("the run was interrupted: the verdict covers only what ran");
     }
-    if (hasParts) {
+    if (random.isPresent()) {
       long from = faults.randomFrom().getAsLong();
-      Achieved random = Achieved.between(from, Long.MAX_VALUE, faults, leaders, history);
       fields.put(
           "beforeRandom",
           Achieved.between(Long.MIN_VALUE, from, faults, leaders, history).fields());
-      fields.put("random", random.fields());
-      if (random.isNothing()) {
+      fields.put("random", random.get().fields());
+      if (random.get().isNothing() && verdict != CheckResult.Outcome.UNDECIDED) {
         notes.add(Achieved.NOTHING);
       }
     }

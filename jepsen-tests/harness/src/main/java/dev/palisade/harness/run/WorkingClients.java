@@ -24,6 +24,16 @@ record WorkingClients(
   }
 
   @Override
+  public long failures() {
+    return workers.counts().fail();
+  }
+
+  @Override
+  public long unknownOutcomes() {
+    return workers.counts().info();
+  }
+
+  @Override
   public boolean hasCallOpenSince(long nanos) {
     return workers.hasCallOpenSince(nanos);
   }

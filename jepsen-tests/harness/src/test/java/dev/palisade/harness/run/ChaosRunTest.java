@@ -9,6 +9,7 @@ import dev.palisade.harness.client.Completion;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Life;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.cluster.TinySystem;
 import dev.palisade.harness.json.JsonFields;
@@ -38,7 +39,8 @@ class ChaosRunTest {
   void anotherSystemWhoseClientsSeeARegisterIsVerifiedUnderFaults() throws Exception {
     ConcurrentHashMap<String, Object> registers = new ConcurrentHashMap<>();
     JsonFields results =
-        OtherSystemExample.run(new TinySystem(), _ -> _ -> new RegisterInMemory(registers), folder);
+        OtherSystemExample.run(
+            new TinySystem(), cluster -> _ -> new RegisterInMemory(cluster, registers), folder);
     assertThat(results.text("verdict", "")).isEqualTo("verified");
     assertThat(results.text("faults", "")).contains("kill=", "pause=");
     assertThat(registers).as("cleaned up").containsKey("torn down");
@@ -91,8 +93,11 @@ class ChaosRunTest {
   @Test
   @Tag("long")
   void aSystemThatLosesWritesIsAViolationAndItsDataAreKept() throws Exception {
-    ClientFactory forgetful = _ -> new RegisterInMemory(new ConcurrentHashMap<>());
-    JsonFields results = OtherSystemExample.run(new TinySystem(), _ -> forgetful, folder);
+    JsonFields results =
+        OtherSystemExample.run(
+            new TinySystem(),
+            cluster -> _ -> new RegisterInMemory(cluster, new ConcurrentHashMap<>()),
+            folder);
     assertThat(results.text("verdict", "")).isEqualTo("violation");
     Path directory = directory();
     assertThat(directory.resolve("failure-1.html")).exists();
@@ -123,10 +128,14 @@ class ChaosRunTest {
     }
   }
 
-  /** Registers in this process, either shared or one per client. */
-  private record RegisterInMemory(ConcurrentHashMap<String, Object> registers) implements Client {
+  /** Registers in this process, either shared or one per client. They need the leader. */
+  private record RegisterInMemory(Cluster cluster, ConcurrentHashMap<String, Object> registers)
+      implements Client {
     @Override
     public Completion invoke(Operation operation) {
+      if (cluster.life(1) != Life.UP) {
+        return Completion.fail(operation.value(), "no leader");
+      }
       String key = String.valueOf(operation.key());
       return switch (operation.f()) {
         case "read" -> Completion.ok(value(key));

@@ -170,12 +170,30 @@ class ResultsTest {
         .isEqualTo(verdict);
   }
 
-  @Test
-  void randomFaultsThatAchieveNothingGetANoteAndKeepTheVerdict() throws Exception {
-    JsonFields results = judge("bank", BANK, "kill", RANDOM.formatted(0) + KILLED);
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "kill-all", "pause", "partition-bridge"})
+  void partitionsPausesOrKillsThatAchieveNothingLeaveARunUndecided(String fault) throws Exception {
+    JsonFields results =
+        judge("bank", BANK, fault, RANDOM.formatted(0) + KILLED.replace("kill", fault));
 
-    assertThat(results.text("verdict", "")).isEqualTo("verified");
-    assertThat(results.list("notes")).singleElement().isEqualTo(Achieved.NOTHING);
+    assertThat(results.text("verdict", "")).isEqualTo("undecided");
+    assertThat(undecided(results)).containsExactly(Achieved.NOTHING);
+  }
+
+  @Test
+  void aForcedFailoverIsAnEffectAndMildFaultsNeedNone() throws Exception {
+    String failover =
+        """
+        {"note":"failover","time":4,"check":{"name":"failover","verdict":"verified"}}
+        """;
+    JsonFields forced = judge("bank", BANK, "kill", KILLED + failover + RANDOM.formatted(5));
+    JsonFields mild =
+        judge("bank", BANK, "delay", RANDOM.formatted(0) + KILLED.replace("kill", "delay"));
+
+    for (JsonFields results : List.of(forced, mild)) {
+      assertThat(results.text("verdict", "")).isEqualTo("verified");
+      assertThat(results.list("notes")).singleElement().isEqualTo(Achieved.NOTHING);
+    }
   }
 
   @Test
