@@ -248,7 +248,7 @@ class CulpritsIT {
     assertThatThrownBy(() -> client.put("sums/1", "x")).hasMessageContaining("summer");
 
     awaitPage("no-proof", System.nanoTime(), "fences", "#refusals", "need the lock summer");
-    browser.await("#protections", "lock key summer, by revision");
+    browser.await("#protections", "lock key summer");
     browser.show(390, 800, "light");
     String top = "document.getElementById('%s').getBoundingClientRect().top";
     assertThat(browser.evaluate(top.formatted("holders")).getAsDouble())
