@@ -1,5 +1,6 @@
 package dev.palisade.sim;
 
+import dev.palisade.sim.founding.FixedIdsTrial;
 import dev.palisade.sim.founding.FoundingTrial;
 import dev.palisade.sim.world.Scheduler;
 import dev.palisade.sim.world.Trace;
@@ -26,6 +27,9 @@ final class FoundingRun {
               }
               for (int i = 0; i < TRIALS; i++) {
                 new FoundingTrial(scheduler, trace, scenario.seed(), "backup " + i).runWithBackup();
+              }
+              for (int i = 0; i < TRIALS; i++) {
+                new FixedIdsTrial(scheduler, trace, scenario.seed(), "fixed ids " + i).run();
               }
             });
     return new RunReport(

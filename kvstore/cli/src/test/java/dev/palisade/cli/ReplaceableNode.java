@@ -10,6 +10,9 @@ import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.PalisadeServer;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.service.NodeStorage;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.log.RosterFile;
+import dev.palisade.raft.runtime.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,14 +79,21 @@ final class ReplaceableNode {
     }
   }
 
-  /** Two of three founders serve, but their cluster gets no identity before the third has run. */
+  /** A cluster that an older release has founded with two of three nodes has no identity yet. */
   void replaceByOneWithoutIdentity() throws IOException {
     stop();
     String three =
         "%s;2=127.0.0.1:%d,127.0.0.1:%d;3=127.0.0.1:%d,127.0.0.1:%d"
             .formatted(members, ports.get(2), ports.get(3), ports.get(4), ports.get(5));
-    start("founder-1", 7, 1, three);
-    start("founder-2", 7, 2, three);
+    for (int id = 1; id <= 2; id++) {
+      Path log = folder.resolve("founder-" + id).resolve("log");
+      if (!Files.exists(log)) {
+        try (FileDisk disk = FileDisk.open(log)) {
+          RosterFile.prepare(disk, FeatureLevel.OLDEST);
+        }
+      }
+      start("founder-" + id, 7, id, three);
+    }
   }
 
   private void start(String name, int clusterId, int id, String founders) throws IOException {

@@ -192,13 +192,12 @@ public final class Tls implements AutoCloseable {
   }
 
   /**
-   * A CA whose clients get through the handshake of this port for peers; empty if there is none.
+   * A CA whose clients can speak for every member on this port for peers; empty if there is none.
    *
    * @param clients of the same node
    */
   public Optional<String> authoritySharedWith(Tls clients) {
-    if (namesPeersByUri()
-        || rules.peerIdentity() == TlsRules.PeerIdentity.NONE
+    if (rules.peerIdentity() != TlsRules.PeerIdentity.CA
         || !rules.peers().equals(TlsRules.Allowed.ALL)
         || clients.files.authorities() == null) {
       return Optional.empty();

@@ -56,15 +56,13 @@ class EmptyFolderInUpgradeIT {
   }
 
   @Test
-  void newNodesFoundAClusterWithANodeOfTheReleaseAndJoinItLate() throws Exception {
+  void aNewNodeEntersAClusterThatTheReleaseHasFoundedWithoutIt() throws Exception {
     Path earlier = Release.newest().home();
     try (MixedCluster cluster = new MixedCluster(3);
         PalisadeClient client = cluster.client().build()) {
       cluster.start(1, earlier);
-      cluster.start(2, TODAY);
-      client.put("key", "acknowledged");
-      cluster.processes().stop(2);
       cluster.start(2, earlier);
+      client.put("key", "acknowledged");
       LocalClusterStart.awaitLeader(cluster.processes(), PATIENCE);
 
       cluster.start(3, TODAY);

@@ -59,7 +59,7 @@ public final class FoundingTrial {
     lastId = rng.pick(List.of(1, 2, 3, 3, 3, 4, 5));
     charter = new Charter(votersUpTo(lastId), "", rng.pick(List.of("", "data")));
     oracle = new FoundingOracle(charter);
-    needsAll = !charter.hasData() || rng.chance(0.3);
+    needsAll = charter.hasData() && rng.chance(0.3);
     meanDelay = rng.pick(List.of(SECOND / 50, SECOND / 5, SECOND));
   }
 
@@ -154,11 +154,12 @@ public final class FoundingTrial {
                         : new Charter(charter.members(), "third", ""))),
             firstIdOf(late));
       }
+      boolean waitsForAll = needsAll || !charter.hasData();
       await(
           "a majority founds the cluster",
-          () -> needsAll || first.stream().allMatch(Host::hasNode));
-      pass(5 * SECOND);
-      if (needsAll && first.stream().anyMatch(Host::hasNode)) {
+          () -> waitsForAll || first.stream().allMatch(Host::hasNode));
+      pass((waitsForAll ? 40 : 5) * SECOND);
+      if (waitsForAll && first.stream().anyMatch(Host::hasNode)) {
         throw new Violation(Oracle.FOUNDING, "a founder left before all had come");
       }
       late.found(charter, firstIdOf(late));

@@ -55,6 +55,10 @@ public final class AppliedLog {
   private final LoggedEvictions evictions = new LoggedEvictions();
   private final LoggedMembers members = new LoggedMembers();
   private @Nullable Membership membership;
+
+  /** The lowest level of the programs that have started on an empty log. */
+  private int levelOfFounders = Integer.MAX_VALUE;
+
   private @Nullable BiConsumer<Entry, Outcome> judge;
 
   AppliedLog(Elections elections, LeaseOracle holders) {
@@ -70,9 +74,15 @@ public final class AppliedLog {
     judge = other;
   }
 
+  /** A program that supports this level has started on an empty log. */
+  public void startedEmpty(int supportedLevel) {
+    levelOfFounders = Math.min(levelOfFounders, supportedLevel);
+  }
+
   /** Makes this empty log that of a cluster that was restored from a backup of the old one. */
   public void continueFrom(AppliedLog old, long backupIndex) {
     entries.addAll(old.entries.subList(0, (int) backupIndex));
+    levelOfFounders = FeatureLevel.OLDEST;
     judge = old.judge;
   }
 
@@ -234,7 +244,8 @@ public final class AppliedLog {
     ByteBuffer payload = entry.payload().duplicate();
     Request request = RequestCodec.decode(payload);
     int level = featureLevel();
-    if (request.command().featureLevel() > level) {
+    boolean isTooEarly = level < levelOfFounders && levelOfFounders <= FeatureLevel.newest();
+    if (isTooEarly || request.command().featureLevel() > level) {
       throw new Violation(
           Oracle.FEATURE_LEVEL,
           "%s applies %s at feature level %d".formatted(node, Describe.of(request), level));

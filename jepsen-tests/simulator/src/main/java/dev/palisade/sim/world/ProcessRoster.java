@@ -33,6 +33,9 @@ final class ProcessRoster {
     this.node = node;
     this.process = process;
     world = node.world();
+    if (wal.hardState().term() == 0) {
+      world.oracles().applied().startedEmpty(node.featureLevel());
+    }
     rng = Rng.of(seed, "roster");
     alarm = new Alarm(node, process, this::wake);
     RosterKeeper.Ports ports =

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * names no sync has confirmed; {@link #losePower} keeps a random part of them, down to single
  * sectors. It outlives the processes that use it. Not thread-safe.
  */
-final class SimDisk implements Disk {
+public final class SimDisk implements Disk {
   private static final int SECTOR_BYTES = 512;
 
   /** The machine lost power: every process on it ends at once. */

@@ -204,7 +204,7 @@ class CertificatesOnEveryPortTest {
     Logger logger = (Logger) LoggerFactory.getLogger("palisade.node");
     logger.addAppender(logged);
     try {
-      for (String identity : List.of("uri", "host")) {
+      for (String identity : List.of("uri", "host", "ca")) {
         NodeTls tls = NodeTls.open(config(Map.of("tls", files, "peer-identity", identity)));
         CertificateWatch watch = new CertificateWatch(tls, () -> true, _ -> {});
         watch.look();

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CertifiedPeer {
 
   private final PeerSecurity security;
+  private final UnknownPeers unknown;
   private final Function<NodeId, @Nullable InetSocketAddress> members;
   private final Function<NodeId, @Nullable String> names;
 
@@ -29,8 +30,10 @@ final class CertifiedPeer {
    */
   CertifiedPeer(
       PeerSecurity security,
+      UnknownPeers unknown,
       Function<NodeId, @Nullable InetSocketAddress> members,
       Function<NodeId, @Nullable String> names) {
+    this.unknown = unknown;
     this.names = names;
     this.security = security;
     this.members = members;
@@ -55,6 +58,25 @@ final class CertifiedPeer {
         ? null
         : "a certificate without the host '%s' cannot speak for n%d"
             .formatted(host, hello.getFrom());
+  }
+
+  /**
+   * Whether the current call has an id that this node does not know, and nothing but its own
+   * greeting says that this id has the host of its certificate. Then this asks the members, so that
+   * a later call may pass.
+   */
+  boolean isUnconfirmed(NodeId peer) {
+    SSLSession session = PeerGuard.SESSION.get();
+    if (session == null || security.namesPeersByUri() || members.apply(peer) != null) {
+      return false;
+    }
+    boolean speaksForAnyHost = security.speaksFor(session, "");
+    if (speaksForAnyHost
+        || unknown.hostsOf(peer).stream().anyMatch(host -> security.speaksFor(session, host))) {
+      return false;
+    }
+    unknown.askMembers();
+    return true;
   }
 
   /** The leader may be a member that this node does not know yet. Answers go where it says. */

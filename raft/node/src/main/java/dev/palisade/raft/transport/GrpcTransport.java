@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +95,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final PeerLink.Shared shared;
   private final Announcements announcements;
   private final InboundStreams inbound = new InboundStreams(this::isWanted);
+  private final UnknownPeers unknown;
   private final FirstLinks firstLinks = new FirstLinks();
 
   /** Gets the peers whose processes have ended; unset before {@link #service}. */
@@ -152,6 +154,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     announcements = new Announcements(addresses.self(), this::isWanted);
     wanted = new TreeSet<>(addresses.peers().keySet());
     logged = Map.copyOf(addresses.peers());
+    unknown = new UnknownPeers(addresses.clusterId(), addresses.peers(), this::linksToMembers);
     addresses.peers().forEach(this::open);
   }
 
@@ -184,6 +187,16 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       return "";
     }
     return now.profileOf(node) instanceof MemberProfile profile ? profile.name() : null;
+  }
+
+  private Map<NodeId, PeerLinks> linksToMembers() {
+    Map<NodeId, PeerLinks> links = new TreeMap<>(peers);
+    links.keySet().retainAll(wanted);
+    return links;
+  }
+
+  boolean isRetired(NodeId node) {
+    return members instanceof Membership now && now.isRetired(node) && !now.isMember(node);
   }
 
   /** Whether peers may still look for this id at this node's address. */
@@ -356,7 +369,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public ServerServiceDefinition service(PeerListener listener) {
     gone = listener::gone;
     CertifiedPeer certified =
-        new CertifiedPeer(channels.security(), this::confirmedAddressOf, this::nameOf);
+        new CertifiedPeer(channels.security(), unknown, this::confirmedAddressOf, this::nameOf);
     return PeerGuard.around(new PeerService(identity, this, inbound, certified, listener));
   }
 

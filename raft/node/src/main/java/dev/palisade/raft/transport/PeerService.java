@@ -87,11 +87,19 @@ final class PeerService extends PeerGrpc.PeerImplBase {
    */
   private @Nullable String defectOf(SnapshotFrame frame) {
     String defect = defectOf(frame.getHello());
-    if (defect != null || !(frame.hasAskParts() || frame.hasAskBytes())) {
+    if (defect != null) {
       return defect;
     }
     NodeId peer = new NodeId(frame.getHello().getFrom());
-    return transport.isWanted(peer) ? null : peer + " is not a member of this cluster";
+    if (frame.hasAskParts() || frame.hasAskBytes()) {
+      return transport.isWanted(peer) ? null : peer + " is not a member of this cluster";
+    }
+    return certified.isUnconfirmed(peer) ? unconfirmed(peer) : null;
+  }
+
+  private static String unconfirmed(NodeId peer) {
+    return "%s is no member that this node knows, and no member has confirmed its host yet. If it is new, add it. If all members that this node knows are gone, put the current ones into its members, or replace this node"
+        .formatted(peer);
   }
 
   private @Nullable String defectOf(Hello hello) {
@@ -123,6 +131,10 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     private final StreamObserver<PeerFrame> answers;
     private @Nullable NodeId from;
     private long folder;
+
+    /** Nothing proves that this is the removed node, so it may only learn of the removal. */
+    private boolean mayOnlyAsk;
+
     private volatile boolean closed;
 
     /** Ends the stream from another thread, to make room. */
@@ -145,6 +157,9 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       }
       if (transport.isEarly(peer)) {
         close(Status.FAILED_PRECONDITION.withDescription(EarlyPeer.refusalOf(peer)));
+        return;
+      }
+      if (mayOnlyAsk && !frame.hasPreVote()) {
         return;
       }
       transport.received(peer, frame.getSerializedSize());
@@ -226,6 +241,13 @@ final class PeerService extends PeerGrpc.PeerImplBase {
         return;
       }
       NodeId peer = new NodeId(first.getHello().getFrom());
+      mayOnlyAsk = certified.isUnconfirmed(peer);
+      if (mayOnlyAsk && !transport.isRetired(peer)) {
+        close(
+            Status.FAILED_PRECONDITION.withDescription(
+                refuse(first.getHello(), unconfirmed(peer))));
+        return;
+      }
       from = peer;
       folder = first.getHello().getFolder();
       // The other node may know a membership change that this one does not know yet, or the other

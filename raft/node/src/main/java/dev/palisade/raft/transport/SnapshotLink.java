@@ -1,9 +1,13 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.proto.raft.BootstrapGrpc;
+import dev.palisade.proto.raft.BootstrapRequest;
+import dev.palisade.proto.raft.NodeDescription;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
 import dev.palisade.proto.raft.SnapshotReceipt;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.PeerState;
 import dev.palisade.raft.replica.spi.SnapshotMessage;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -12,6 +16,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +66,23 @@ final class SnapshotLink implements AutoCloseable {
     }
   }
 
+  /**
+   * Asks the peer what it is, over this connection because it is idle. Without a valid answer,
+   * nothing happens.
+   */
+  void describe(Consumer<PeerState> answer) {
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.resetConnectBackoff();
+    }
+    try {
+      BootstrapGrpc.newStub(channel)
+          .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+          .describe(BootstrapRequest.getDefaultInstance(), new Described(answer));
+    } catch (RuntimeException e) {
+      LOG.debug("cannot ask {} to describe itself", peer, e); // As in call.
+    }
+  }
+
   private void call(SnapshotFrame frame) {
     Sent sent = new Sent();
     try {
@@ -77,6 +99,22 @@ final class SnapshotLink implements AutoCloseable {
   @Override
   public void close() {
     channel.shutdownNow();
+  }
+
+  /** gRPC passes an invalid description to {@link #onError}. */
+  private record Described(Consumer<PeerState> answer) implements StreamObserver<NodeDescription> {
+    @Override
+    public void onNext(NodeDescription description) {
+      answer.accept(BootstrapCodec.decode(description, "").state());
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      LOG.debug("a peer did not describe itself", error);
+    }
+
+    @Override
+    public void onCompleted() {}
   }
 
   /** The end of one call. */

@@ -115,10 +115,12 @@ class InstallerCallsTest {
 
   @Test
   @Tag("slow")
-  void aClusterTakesTheCallsWhileAFounderHasNeverRunAndKeepsItsMajority() throws IOException {
+  void aClusterTakesTheCallsWhileAFounderIsDownAndKeepsItsMajority() throws IOException {
     cluster.found(a, List.of(a, b, c));
     cluster.found(b, List.of(a, b, c));
+    cluster.found(c, List.of(a, b, c));
     cluster.awaitPublished(a);
+    cluster.stop(c);
 
     assertThat(add(a, Machine.named("d"), false).getMembersList()).hasSize(4);
     assertThatThrownBy(() -> remove(a, b)).hasMessage("UNAVAILABLE: etcdserver: unhealthy cluster");
