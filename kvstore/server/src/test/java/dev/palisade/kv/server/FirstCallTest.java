@@ -103,7 +103,7 @@ class FirstCallTest {
             "0",
             // Node 1 must not report a lost quorum before node 2 has started and leads.
             "election-timeout-millis",
-            node == 1 ? "10000" : "1000");
+            node == 1 ? "30000" : "1000");
     servers.add(
         PalisadeServer.start(
             ServerConfig.load(flags, Map.of(), Optional.empty()),

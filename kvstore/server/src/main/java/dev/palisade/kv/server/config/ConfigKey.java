@@ -128,7 +128,7 @@ public enum ConfigKey {
   REPLACE_LOST_MEMBERS(
       Group.MEMBERSHIP,
       flag(false),
-      "true lets a node that starts empty take the place of the silent member with its name and address; a new cluster then needs all founders, and a backup-to without an archive; give all nodes the same"),
+      "true lets a node that starts empty take the place of the silent member with its name and address; a new cluster then needs a backup-to without an archive; give all nodes the same"),
   STOP_WAIT_SECONDS(
       Group.MEMBERSHIP,
       number(0, Integer.MAX_VALUE).byDefault(0),
