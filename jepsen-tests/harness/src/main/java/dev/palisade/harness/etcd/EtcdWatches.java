@@ -100,8 +100,7 @@ final class EtcdWatches implements Client {
   private BlockingQueue<String> open() throws EtcdException, InterruptedException {
     String key = EtcdGateway.base64(PREFIX);
     if (items.isEmpty()) {
-      long newest = EtcdGateway.revision(etcd.call("kv/range", Map.of("key", key)));
-      revision = Math.max(Math.max(1, compactedRevision.getAsLong()), newest - PAST_REVISIONS);
+      revision = pastRevision(key);
       items.add(List.of(revision));
     }
     Map<String, ?> create =
@@ -121,6 +120,23 @@ final class EtcdWatches implements Client {
     Thread.startVirtualThread(() -> read(lines, queue));
     messages = queue;
     return queue;
+  }
+
+  /** Goes back as far as it finds a revision that lies in no gap, and that nobody compacts. */
+  private long pastRevision(String key) throws EtcdException, InterruptedException {
+    long newest = EtcdGateway.revision(etcd.call("kv/range", Map.of("key", key)));
+    long oldest = Math.max(1, compactedRevision.getAsLong());
+    for (long age = Math.min(PAST_REVISIONS, newest - oldest); age > 0; age /= 2) {
+      try {
+        etcd.call("kv/range", Map.of("key", key, "revision", Long.toString(newest - age)));
+        return newest - age;
+      } catch (EtcdException e) {
+        if (!String.valueOf(e.getMessage()).contains("required revision has been compacted")) {
+          throw e;
+        }
+      }
+    }
+    return Math.max(oldest, newest);
   }
 
   private static void read(Stream<String> lines, BlockingQueue<String> queue) {

@@ -1,8 +1,10 @@
 package dev.palisade.harness.palisade;
 
 import dev.palisade.client.Changes;
+import dev.palisade.client.CompactedException;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.ReadOptions;
 import dev.palisade.client.RefusedException;
 import dev.palisade.client.WatchIterator;
 import dev.palisade.client.WatchOptions;
@@ -88,13 +90,26 @@ final class WatchesClient implements Client {
   }
 
   private WatchIterator open() {
-    revision = Math.max(1, newestRevision() - PAST_REVISIONS);
+    revision = pastRevision();
     items.add(List.of(revision));
     watch =
         client
             .watch(KeyRange.prefix(PREFIX), WatchOptions.after(revision).withProgress())
             .iterator();
     return watch;
+  }
+
+  /** Goes back as far as it finds a revision that lies in no gap. */
+  private long pastRevision() {
+    long newest = newestRevision();
+    for (long age = Math.min(PAST_REVISIONS, newest - 1); age > 0; age /= 2) {
+      try {
+        return client.get(PREFIX, ReadOptions.linearizable().atRevision(newest - age)).revision();
+      } catch (CompactedException inGap) {
+        // A younger one may follow the gap.
+      }
+    }
+    return newest;
   }
 
   private void add(Changes changes) {

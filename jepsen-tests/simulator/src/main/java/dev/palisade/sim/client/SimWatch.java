@@ -141,8 +141,7 @@ final class SimWatch extends WatchCall {
     }
     long compacted = why.getCompacted().getCompactedRevision();
     AppliedLog log = world.oracles().applied();
-    boolean startsInGap = log.hasSkipped(next - 1) && log.hasSkipped(next);
-    if (next > compacted || compacted > (startsInGap ? log.revision() : log.compactedRevision())) {
+    if (next > compacted || compacted > (isInGap() ? log.revision() : log.compactedRevision())) {
       throw violation(
           "needs changes from %d on, but got a wrong compacted revision: %d", next, compacted);
     }
@@ -166,7 +165,16 @@ final class SimWatch extends WatchCall {
         : Long.MAX_VALUE;
   }
 
+  /** Such a position may come from a lost history. */
+  private boolean isInGap() {
+    AppliedLog log = world.oracles().applied();
+    return log.hasSkipped(next - 1) && log.hasSkipped(next);
+  }
+
   private void requireNothingMissing(long throughRevision) {
+    if (throughRevision >= next && isInGap()) {
+      throw violation("goes on from %d, which lies in a gap, up to %d", next, throughRevision);
+    }
     long missing = firstMissing(throughRevision);
     if (missing > 0) {
       throw violation(

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The reads, writes and watches of one client, as Kubernetes makes them. Not thread-safe. */
@@ -29,6 +30,8 @@ final class KeyCalls {
   /** Ends a list if a faulty store always has more. */
   private static final int MOST_PAGES = 100;
 
+  private static final int MAX_SHOWN = 10_000;
+
   private final Nodes nodes;
   private final Keys keys;
   private final CompactionLimit compactionLimit;
@@ -36,7 +39,9 @@ final class KeyCalls {
   /** The mod revision of each key when this client last saw it; it may be stale. */
   private final Map<String, Long> modRevisions = new HashMap<>();
 
-  private long newestRevision;
+  /** The newest revisions that headers have shown. Others may lie in a gap. */
+  private final TreeSet<Long> shown = new TreeSet<>(List.of(0L));
+
   private @Nullable ResumingWatch watch;
 
   KeyCalls(Nodes nodes, Keys keys, CompactionLimit compactionLimit) {
@@ -187,7 +192,7 @@ final class KeyCalls {
 
   boolean compact(long age, Map<String, Object> fields) {
     // A young store keeps half of its revisions, so that a short run compacts too.
-    long revision = compactionLimit.allow(Math.max(revisionOfAge(age), newestRevision / 2));
+    long revision = compactionLimit.allow(revisionOfAge(Math.min(age, shown.last() / 2)));
     if (revision == 0) {
       return false;
     }
@@ -198,12 +203,15 @@ final class KeyCalls {
   }
 
   private long revisionOfAge(long age) {
-    return Math.max(0, newestRevision - age);
+    return shown.tailSet(shown.last() - age).first();
   }
 
   private long note(ResponseHeader header, Map<String, Object> fields) {
     fields.put("revision", header.getRevision());
-    newestRevision = Math.max(newestRevision, header.getRevision());
+    shown.add(header.getRevision());
+    if (shown.size() > MAX_SHOWN) {
+      shown.removeFirst();
+    }
     return header.getRevision();
   }
 
