@@ -130,6 +130,7 @@ class Turn {
     const giveUp = performance.now() + waitMillis;
     this.callsEnd = performance.now() + Math.max(waitMillis, BRIEF_MILLIS);
     void this.keep();
+    let native = '';
     while (!this.lost.aborted) {
       let why = 'its lease was not renewed in time';
       try {
@@ -147,7 +148,9 @@ class Turn {
         if (error instanceof etcd.EtcdLeaseInvalidError) throw this.end('its lease has ended');
         const isNative = error instanceof Error && NATIVE.test(error.message);
         if (error instanceof LockLost || (isFinal(error) && !isNative)) throw error;
-        why = String(error);
+        if (isNative) native = error.message;
+        // The end of the wait may cut the last attempt short.
+        why = native && !this.token ? native : String(error);
         this.note(error);
         await sleep(RETRY_MILLIS);
       }

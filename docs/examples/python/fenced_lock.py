@@ -144,6 +144,7 @@ class Turn:
     def _acquire(self, holder: str, wait: float) -> None:
         give_up = monotonic() + wait
         self._calls_end = monotonic() + max(wait, _BRIEF_SECONDS)
+        native = ""
         while not self._lost.is_set():
             try:
                 if not self._token:
@@ -165,7 +166,10 @@ class Turn:
                     raise self._end("its lease has ended") from error
                 if _is(_FINAL, error) and not _is(_NATIVE, error):
                     raise
-                why = error.details()
+                if _is(_NATIVE, error):
+                    native = error.details()
+                # The end of the wait may cut the last attempt short.
+                why = native if native and not self._token else error.details()
                 self._back_off(error)
             if monotonic() >= give_up:
                 raise LockTimeout(f"gave up on lock '{self._name}': {why}")
