@@ -6,6 +6,7 @@ import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.value.internal.Edn;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.RawText;
 import java.util.stream.Collectors;
 
 /**
@@ -102,6 +103,11 @@ record FileVerdict(
   @Override
   public String toString() {
     return String.join(
-        "\t", file, verdict, algorithm, Integer.toString(operations), Long.toString(millis));
+        "\t",
+        RawText.printable(file),
+        verdict,
+        algorithm,
+        Integer.toString(operations),
+        Long.toString(millis));
   }
 }

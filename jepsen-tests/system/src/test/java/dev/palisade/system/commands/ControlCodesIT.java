@@ -74,6 +74,7 @@ class ControlCodesIT {
           "inspect log % --debug",
           "snapshot verify %",
           "explain %",
+          "check %",
           "lease ttl %",
           "compact %");
 
@@ -96,7 +97,6 @@ class ControlCodesIT {
           "bench",
           "certs",
           "chaos",
-          "check",
           "cluster",
           "completion",
           "console",
