@@ -66,8 +66,8 @@ final class ModelOptions {
       paramLabel = "MEANING",
       description =
           "What a read that returns nil means: unknown (its answer was not recorded, as in Knossos)"
-              + " or absent (there was no value). Without it, a history whose verdict depends on"
-              + " that is undecided.")
+              + " or absent (there was no value). Default: absent for a model without --initial."
+              + " Otherwise, a history whose verdict depends on the choice is undecided.")
   private @Nullable Nil nilRead;
 
   @Option(
@@ -141,7 +141,9 @@ final class ModelOptions {
             : failedCas == Failed.evidence;
     FailedCas failed = evidence ? FailedCas.EVIDENCE : FailedCas.DROPPED;
     Object value = initial == null ? null : parse(initial, file.format());
-    return Models.named(chosen, new Models.Parameters(value, nilRead(), failed, permits));
+    // An object without an initial value begins as nil, so nil is one of its states.
+    NilRead nil = nilRead == null && value == null ? NilRead.ABSENT : nilRead();
+    return Models.named(chosen, new Models.Parameters(value, nil, failed, permits));
   }
 
   /** With an error, it may have failed for another reason than the value. */

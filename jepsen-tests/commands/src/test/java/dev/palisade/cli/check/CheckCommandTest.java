@@ -33,7 +33,7 @@ class CheckCommandTest {
   @Test
   void eachFileGetsALineAndTheWorstDecidesTheExitCode() throws IOException {
     write("good.edn", GOOD);
-    write("stale.edn", GOOD.replace(":read :value 1", ":read :value 0"));
+    write("stale.edn", GOOD.replace(":read :value 1", ":read :value nil"));
     write("torn.edn", GOOD.substring(0, GOOD.length() - 5));
 
     assertThat(check("--model", "register", "--format", "edn", "good.edn")).isEqualTo(ExitCode.OK);
@@ -156,13 +156,13 @@ class CheckCommandTest {
 
   private static String[] arguments(String name, String path) {
     if (name.startsWith("porcupine/jepsen")) {
-      return new String[] {"--format", "etcd", "--nil-read", "absent", path};
+      return new String[] {"--format", "etcd", path};
     }
     if (name.startsWith("porcupine/kv")) {
       return new String[] {"--format", "kv", path};
     }
     if (name.startsWith("synthetic/reg-unique")) {
-      return new String[] {"--format", "edn", "--model", "register", "--nil-read", "absent", path};
+      return new String[] {"--format", "edn", "--model", "register", path};
     }
     return new String[] {"--format", "edn", "--model", "cas-register", "--initial", "0", path};
   }

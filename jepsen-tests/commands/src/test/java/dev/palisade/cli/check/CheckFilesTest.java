@@ -47,10 +47,16 @@ class CheckFilesTest {
     }
   }
 
+  @Test
+  void aRegisterWithoutAnInitialValueMustNotReturnToNil() throws IOException {
+    write("h", WRITE + NIL_READ);
+
+    assertThat(edn("--model", "register", "h")).isEqualTo(ExitCode.VIOLATION);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--model register h",
         "--model register --initial 0 h",
         "--model cas-register --initial 0 h",
         "--check sequential-consistency --initial 0 h"
