@@ -2,7 +2,6 @@ package dev.palisade.kv.model;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.raft.clock.Hlc;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -14,10 +13,15 @@ final class NaiveRevisions {
   private static final long LINE_SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
   /** The timestamp of each revision that exists; nothing happened at 0 and 1. */
-  private final TreeMap<Long, Long> hlcs = new TreeMap<>(Map.of(0L, 0L, 1L, 0L));
+  private final TreeMap<Long, Long> hlcs = new TreeMap<>();
 
   private long lastGap;
   private long identity;
+
+  NaiveRevisions() {
+    hlcs.put(0L, 0L);
+    hlcs.put(1L, 0L);
+  }
 
   long newest() {
     return hlcs.lastKey();
@@ -62,17 +66,21 @@ final class NaiveRevisions {
   }
 
   void leaveGap(long wallMillis, long hlc) {
-    if (newest() > 1 || Hlc.millis(hlc) - Hlc.millis(identity) > 60_000) {
+    if (newest() > 1 || millisOf(hlc) - millisOf(identity) > 60_000) {
       lastGap = Math.max(newest() + 10_000, lineAt(wallMillis));
       hlcs.put(lastGap, hlc);
     }
   }
 
   void leaveGapIfFirstToken(Command command, long hlc) {
-    if (lastGap == 0 && isAboutTokens(command) && lineAt(Hlc.millis(hlc)) > newest() + 1) {
-      lastGap = lineAt(Hlc.millis(hlc));
+    if (lastGap == 0 && isAboutTokens(command) && lineAt(millisOf(hlc)) > newest() + 1) {
+      lastGap = lineAt(millisOf(hlc));
       hlcs.put(lastGap, hlc);
     }
+  }
+
+  private static long millisOf(long hlc) {
+    return hlc >>> 16;
   }
 
   private static long lineAt(long wallMillis) {

@@ -535,6 +535,7 @@ class ArchitectureTest {
             "LockShare",
             "Outcome",
             "OutcomeCodec",
+            "Protector",
             "Query",
             "Request",
             "Step",

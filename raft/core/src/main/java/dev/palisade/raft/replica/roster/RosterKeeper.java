@@ -14,6 +14,7 @@ import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.BiConsumer;
@@ -93,7 +94,7 @@ public final class RosterKeeper {
   private int foundingLevel;
 
   /** The folders with which this process has founded the cluster. */
-  private Map<NodeId, Long> cofounders = Map.of();
+  private Map<NodeId, Long> cofounders = new TreeMap<>();
 
   private volatile @Nullable String obstacle;
   private volatile Roster durable;
