@@ -41,9 +41,6 @@ final class LeaderMethods {
   /** By the method that a call on an object of the class runs. */
   private final Map<Method, String> elections = new HashMap<>();
 
-  /** Private methods that repeat the annotation of a guarded one; not among the elections. */
-  private final List<Method> helpers;
-
   LeaderMethods(Class<?> type, UnguardedMethods unguarded) {
     this.unguarded = unguarded;
     this.type = type;
@@ -53,17 +50,6 @@ final class LeaderMethods {
       ClassUtils.getAllInterfacesForClassAsSet(type)
           .forEach(each -> ReflectionUtils.doWithMethods(each, this::note));
     }
-    helpers = elections.keySet().stream().filter(this::isHelper).toList();
-    helpers.forEach(elections::remove);
-  }
-
-  /** Another annotation could make Spring call the method; without one, only its class does. */
-  private boolean isHelper(Method method) {
-    return Modifier.isPrivate(method.getModifiers())
-        && Stream.of(method.getAnnotations()).allMatch(FencedLeader.class::isInstance)
-        && elections.entrySet().stream()
-            .filter(other -> !Modifier.isPrivate(other.getKey().getModifiers()))
-            .anyMatch(other -> other.getValue().equals(elections.get(method)));
   }
 
   private void note(Method declared) {
@@ -95,14 +81,6 @@ final class LeaderMethods {
    *     infers the latter
    */
   void requireGuardable(Set<String> callbacks) {
-    for (Method helper : helpers) {
-      if (isCallback(helper, callbacks)) {
-        reportUnguarded(helper, CALLBACK);
-      }
-      unguarded.warnOnce(
-          describe(
-              helper, "it has no effect on a private method; call that only from a guarded one"));
-    }
     elections.forEach(
         (method, election) -> {
           int nameBytes = election.getBytes(StandardCharsets.UTF_8).length;
@@ -114,7 +92,9 @@ final class LeaderMethods {
             throw refusal(method, "a method that is skipped cannot return a primitive");
           }
           if (Modifier.isPrivate(method.getModifiers())) {
-            reportUnguarded(method, "a proxy cannot intercept a private method; make it public");
+            reportUnguarded(
+                method,
+                "a proxy cannot intercept a private method; make it public, or remove the annotation if only guarded methods call it");
           }
           if (Modifier.isStatic(method.getModifiers())) {
             reportUnguarded(method, "a proxy cannot intercept a static method; remove 'static'");

@@ -31,10 +31,7 @@ final class UnguardedMethods {
               + PROPERTY
               + "=true");
     }
-    warnOnce(problem + ". It runs on every instance, because " + PROPERTY + " is true");
-  }
-
-  void warnOnce(String warning) {
+    String warning = problem + ". It runs on every instance, because " + PROPERTY + " is true";
     if (warned.add(warning)) {
       LOG.log(Level.WARNING, warning);
     }

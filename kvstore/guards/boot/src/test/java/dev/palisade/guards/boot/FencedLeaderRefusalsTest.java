@@ -102,8 +102,8 @@ class FencedLeaderRefusalsTest {
     private void help() {}
   }
 
-  static class HelperOfAnotherElection extends Plain {
-    @FencedLeader("another")
+  static class HelperOfTheSameElection extends Plain {
+    @FencedLeader("job")
     @SuppressWarnings("UnusedMethod")
     private void help() {}
   }
@@ -121,7 +121,7 @@ class FencedLeaderRefusalsTest {
         arguments(FinalMethod.class, "a final method"),
         arguments(PrivateMethod.class, "a private method"),
         arguments(ScheduledHelper.class, "a private method"),
-        arguments(HelperOfAnotherElection.class, "a private method"),
+        arguments(HelperOfTheSameElection.class, "a private method"),
         arguments(Closed.class, "init and destroy methods"),
         arguments(StaticMethod.class, "a static method"),
         arguments(Initializing.class, "init and destroy methods"),

@@ -15,8 +15,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>A key is the object's name as it is, not part of a URL: this class encodes it. A key that a
  * store could take for another one is refused with an {@link IllegalArgumentException}: one with a
- * backslash, half of a surrogate pair, a part {@code ..}, or a slash at its end. The keys {@code
- * a//b} and {@code a/./b} mean {@code a/b}.
+ * backslash, half of a surrogate pair, or a part that is empty, {@code .} or {@code ..}.
  *
  * <p>A program that encodes its keys, as version 0.1.0 required, needs the system property {@code
  * palisade.objects.keys=encoded}. Without the property, the first key that looks encoded logs a

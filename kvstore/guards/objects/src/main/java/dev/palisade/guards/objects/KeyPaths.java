@@ -46,16 +46,6 @@ final class KeyPaths {
     return path.toString();
   }
 
-  /** Whether {@link #encode} takes this key. */
-  static boolean isValid(String key) {
-    try {
-      encode(key);
-      return true;
-    } catch (IllegalArgumentException refusal) {
-      return false;
-    }
-  }
-
   private static IllegalArgumentException invalid(String key, String reason) {
     return new IllegalArgumentException(
         "invalid object key '" + key + "': " + reason + "; choose another key");

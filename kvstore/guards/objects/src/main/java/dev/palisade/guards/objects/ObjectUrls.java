@@ -31,7 +31,6 @@ final class ObjectUrls {
   private final URI bucket;
   private final Form form;
   private final AtomicBoolean hasWarnedOfEncoding = new AtomicBoolean();
-  private final AtomicBoolean hasWarnedOfPath = new AtomicBoolean();
 
   /**
    * @param form the value of {@link #PROPERTY}
@@ -95,7 +94,7 @@ final class ObjectUrls {
     try {
       url = literal(key);
     } catch (IllegalArgumentException refusal) {
-      return ofUntidyPath(key, refusal);
+      throw resolved(key).isPresent() ? withSwitch(refusal) : refusal;
     }
     if (changesInAUrl(key) && resolved(key).isPresent() && !hasWarnedOfEncoding.getAndSet(true)) {
       LOG.log(
@@ -115,23 +114,11 @@ final class ObjectUrls {
         || !Normalizer.isNormalized(key, Normalizer.Form.NFC);
   }
 
-  /** A key such as {@code a//b} is not a valid name, so only its meaning as a URL is left. */
-  private URI ofUntidyPath(String key, IllegalArgumentException refusal) {
-    URI url = resolved(key).orElseThrow(() -> refusal);
-    // A program may rely on the refusal of '..' to keep its users' keys below a prefix.
-    if (PARENT.matcher(key).find() || !KeyPaths.isValid(nameOf(url))) {
-      throw new IllegalArgumentException(
-          "%s, or start a program of Palisade 0.1.0 with -D%s=encoded"
-              .formatted(refusal.getMessage(), PROPERTY),
-          refusal);
-    }
-    if (!hasWarnedOfPath.getAndSet(true)) {
-      LOG.log(
-          Level.WARNING,
-          "object key '%s' means the object '%s', and shares its token; use that name as the key"
-              .formatted(key, nameOf(url)));
-    }
-    return url;
+  private static IllegalArgumentException withSwitch(IllegalArgumentException refusal) {
+    return new IllegalArgumentException(
+        "%s, or start a program of Palisade 0.1.0 with -D%s=encoded"
+            .formatted(refusal.getMessage(), PROPERTY),
+        refusal);
   }
 
   private static IllegalArgumentException notEncoded(String key) {

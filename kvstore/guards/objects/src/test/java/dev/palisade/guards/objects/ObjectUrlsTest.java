@@ -54,9 +54,9 @@ final class ObjectUrlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a//b", "./a/b", "a/./b", "/bucket/a/b", "http://127.0.0.1/bucket/a/b"})
-  void anUntidyPathMeansTheTidyOneUnlessKeysAreLiteral(String key) {
-    assertThat(unstated.of(key)).isEqualTo(encoded.of(key)).hasToString(BUCKET + "a/b");
-    assertThat(warnings).singleElement().asString().contains(key, "the object 'a/b'");
+  void anUntidyPathOverwritesNoOtherObjectUnlessKeysAreEncoded(String key) {
+    assertThat(encoded.of(key)).hasToString(BUCKET + "a/b");
+    assertThatIllegalArgumentException().isThrownBy(() -> unstated.of(key));
     assertThatIllegalArgumentException().isThrownBy(() -> literal.of(key));
   }
 
