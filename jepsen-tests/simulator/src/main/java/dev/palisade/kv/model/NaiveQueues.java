@@ -45,8 +45,18 @@ final class NaiveQueues {
     return excludes
         && lease != 0
         && key.startsWith(lock + "/")
-        && List.of(Long.toString(lease, 16), Long.toHexString(lease), Long.toString(lease))
-            .contains(key.substring(lock.length() + 1).replaceFirst("^0+", ""));
+        && isId(key.substring(lock.length() + 1), lease);
+  }
+
+  static boolean endsWithLease(byte[] key, long lease) {
+    String text = new String(key, StandardCharsets.ISO_8859_1);
+    int slash = text.lastIndexOf('/');
+    return lease != 0 && slash > 0 && isId(text.substring(slash + 1), lease);
+  }
+
+  private static boolean isId(String text, long lease) {
+    return List.of(Long.toString(lease, 16), Long.toHexString(lease), Long.toString(lease))
+        .contains(text.replaceFirst("^0+", ""));
   }
 
   private Stream<String> names() {

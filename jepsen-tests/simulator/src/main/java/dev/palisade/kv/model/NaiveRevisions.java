@@ -104,8 +104,7 @@ final class NaiveRevisions {
       return false;
     }
     String key = new String(put.key(), StandardCharsets.ISO_8859_1);
-    return key.endsWith("/" + Long.toString(lease, 16))
-        || (key.contains("election/") && key.endsWith("/" + lease))
+    return NaiveQueues.endsWithLease(put.key(), lease)
         || key.startsWith("/locks/")
         || key.endsWith("/leader");
   }

@@ -162,13 +162,13 @@ final class NaiveTxn {
 
   /** Whether a former holder could meet this condition too. */
   private boolean isWeak(Condition condition, LockKeys lock) {
-    if (condition instanceof Condition.Number(var range, _, var field, _)
-        && Arrays.equals(range.from(), lock.key())) {
-      KeyValue own = keys.get(lock.key(), before);
+    if (condition instanceof Condition.Number(var range, _, var field, _)) {
+      KeyValue own = keys.get(range.from(), before);
       return fences.isStrict
           && field == Condition.Field.CREATE_REVISION
           && own != null
-          && own.version() != 1;
+          && own.version() != 1
+          && !NaiveQueues.endsWithLease(own.key(), own.lease());
     }
     return condition instanceof Condition.Value && (fences.isStrict || lock.requiresRevision());
   }

@@ -4,6 +4,7 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.keys.KeyLocks;
 import dev.palisade.kv.state.keys.RecentRevisions;
+import dev.palisade.kv.state.lease.QueueKeys;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Epochs;
@@ -103,6 +104,6 @@ final class RevisionGaps {
         || (step instanceof Step.Put(var key, _, Long lease, _)
             && lease != null
             && lease != 0
-            && KeyLocks.followsRecipe(key, lease));
+            && (QueueKeys.endsWithLease(key, lease) || KeyLocks.followsRecipe(key, lease)));
   }
 }

@@ -48,7 +48,13 @@ class RevisionGapsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"job/2a, true", "/locks/job, true", "db/leader, true", "job/2b, false"})
+  @CsvSource({
+    "job/2a, true",
+    "job/002a, true",
+    "/locks/job, true",
+    "db/leader, true",
+    "job/2b, false"
+  })
   void theKeyOfALockIsAToken(String key, boolean isToken) {
     raise(FeatureLevel.SAFE_DEFAULTS);
     run(new Command.GrantLeaseAs(0x2a, 60_000));

@@ -8,6 +8,7 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.keys.TxnPath.Shown;
+import dev.palisade.kv.state.lease.QueueKeys;
 import dev.palisade.raft.FeatureLevel;
 import java.util.Arrays;
 import java.util.List;
@@ -169,7 +170,7 @@ public final class Proofs {
     return switch (equality) {
       case Condition.Number(var keys, _, var field, _) ->
           switch (field) {
-            case CREATE_REVISION -> isOfOwnKey ? !mayHavePassedOn(lock) : lock.covers(keys);
+            case CREATE_REVISION -> lock.covers(keys) && !mayHavePassedOn(keys.from());
             case MOD_REVISION -> lock.covers(keys);
             case VERSION, LEASE -> false;
           };
@@ -179,9 +180,12 @@ public final class Proofs {
 
   /**
    * A lock of one key can pass on by a put, after which all its holders know the create revision. A
-   * key of a queue has one holder, whose puts only proclaim a value.
+   * key that is named for its lease has one holder, whose puts only proclaim a value.
    */
-  private boolean mayHavePassedOn(LockKeys lock) {
-    return isStrict && keyspace.find(lock.key()) instanceof Version own && own.version() > 1;
+  private boolean mayHavePassedOn(byte[] key) {
+    return isStrict
+        && keyspace.find(key) instanceof Version own
+        && own.version() > 1
+        && !QueueKeys.endsWithLease(key, own.lease());
   }
 }

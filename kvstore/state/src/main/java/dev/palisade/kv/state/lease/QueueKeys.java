@@ -34,20 +34,29 @@ public final class QueueKeys {
 
   /** The lock in whose queue a key with this lease stands; null if it stands in none. */
   public static @Nullable String nameOf(byte[] key, long lease) {
-    int slash = key.length - 1;
-    while (slash > 0 && key[slash] != '/' && key.length - slash <= MAX_ID_BYTES) {
-      slash--;
-    }
-    if (lease == 0
-        || slash <= 0
-        || slash > Limits.FENCE_NAME_BYTES
-        || key[slash] != '/'
-        || !isIdOf(lease, key, slash + 1)) {
+    int slash = slashBeforeId(key, lease);
+    if (slash <= 0 || slash > Limits.FENCE_NAME_BYTES) {
       return null;
     }
     byte[] bytes = Arrays.copyOf(key, slash);
     String name = new String(bytes, UTF_8);
     return Arrays.equals(name.getBytes(UTF_8), bytes) ? name : null;
+  }
+
+  /** Whether the key ends with a slash and the id of this lease, whatever its name is. */
+  public static boolean endsWithLease(byte[] key, long lease) {
+    return slashBeforeId(key, lease) > 0;
+  }
+
+  /** 0 if the key does not end so. */
+  private static int slashBeforeId(byte[] key, long lease) {
+    int slash = key.length - 1;
+    while (slash > 0 && key[slash] != '/' && key.length - slash <= MAX_ID_BYTES) {
+      slash--;
+    }
+    return lease != 0 && slash > 0 && key[slash] == '/' && isIdOf(lease, key, slash + 1)
+        ? slash
+        : 0;
   }
 
   /** Go writes an id in signed hexadecimal, etcdctl pads it with zeros, and Node writes decimal. */

@@ -71,12 +71,26 @@ class ProofsTest {
   @Test
   void aKeyOfAQueueStillProvesAfterItHasProclaimed() {
     upgrade();
-    long created = putLeased(LOCK + "/1f");
-    Step proclaim = new Step.Put(bytes(LOCK + "/1f"), bytes("news"), null, false);
+    long lease = lease();
+    String key = LOCK + "/" + Long.toHexString(lease);
+    Outcome put = store.run(new Command.Put(bytes(key), bytes("v"), List.of(), false, lease));
+    long created = ((Outcome.PutDone) put).revision();
+    Step proclaim = new Step.Put(bytes(key), bytes("news"), null, false);
 
     assertThat(run(Step.Choice.of(proclaim))).isInstanceOf(Outcome.TxnDone.class);
 
-    assertWrites(is(LOCK + "/1f", Field.CREATE_REVISION, created));
+    assertWrites(is(key, Field.CREATE_REVISION, created));
+  }
+
+  @Test
+  void aKeyBelowTheLockThatPassesOnByAPutProvesOnlyByItsModRevision() {
+    upgrade();
+    long first = putLeased(LOCK + "/leader");
+    long second = putLeased(LOCK + "/leader");
+
+    assertThat(writeIf(is(LOCK + "/leader", Field.CREATE_REVISION, first)))
+        .isInstanceOf(Outcome.NotHolder.class);
+    assertWrites(is(LOCK + "/leader", Field.MOD_REVISION, second));
   }
 
   @ParameterizedTest
