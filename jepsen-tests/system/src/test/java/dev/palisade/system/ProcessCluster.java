@@ -7,6 +7,8 @@ import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -87,6 +89,23 @@ public final class ProcessCluster implements AutoCloseable {
   /** Returns its number once every running node knows a leader. */
   public int awaitLeader() throws InterruptedException {
     return LocalClusterStart.awaitLeader(cluster(), START);
+  }
+
+  /** Copies the data folder of a node that is down, as a snapshot of its volume does. */
+  public void copyFolder(int node) throws IOException {
+    Path data = cluster().logFile(node).resolveSibling("data");
+    try (Stream<Path> paths = Files.walk(data)) {
+      for (Path path : paths.toList()) {
+        Files.copy(path, data.resolveSibling("copy").resolve(data.relativize(path)));
+      }
+    }
+  }
+
+  /** Replaces the data folder of a node that is down by its {@linkplain #copyFolder copy}. */
+  public void putBackCopy(int node) throws IOException {
+    Path data = cluster().logFile(node).resolveSibling("data");
+    Files.move(data, data.resolveSibling("replaced"));
+    Files.move(data.resolveSibling("copy"), data);
   }
 
   public LocalCluster cluster() {

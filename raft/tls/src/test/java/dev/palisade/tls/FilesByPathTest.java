@@ -73,7 +73,9 @@ class FilesByPathTest {
     CertificateFolder ofClients = new CertificateFolder(other.resolve("ca"), Duration.ofDays(1));
     ofClients.create(7);
 
-    assertThat(port.authoritySharedWith(Tls.open(node)).isPresent()).isEqualTo(takesClients);
+    // With hosts as identities, a client gets through the handshake, but can speak for nobody.
+    assertThat(port.authoritySharedWith(Tls.open(node)).isPresent())
+        .isEqualTo(takesClients && identity == PeerIdentity.CA);
     assertThat(port.authoritySharedWith(Tls.open(ofClients.issueNode(1, HOSTS)))).isEmpty();
     assertThat(
             catchThrowable(

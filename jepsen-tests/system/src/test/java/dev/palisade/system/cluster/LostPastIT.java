@@ -13,10 +13,7 @@ import dev.palisade.client.View;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +21,6 @@ import org.junit.jupiter.api.Test;
 class LostPastIT {
   private final ProcessCluster temporary = ProcessCluster.create(1);
   private final LocalCluster cluster = temporary.cluster();
-  private final Path data = cluster.logFile(1).resolveSibling("data");
-  private final Path snapshot = data.resolveSibling("snapshot");
 
   LostPastIT() throws IOException {}
 
@@ -40,7 +35,7 @@ class LostPastIT {
       FenceToken first = client.fences().grant("job", "a");
       client.put("config/kept", "1");
       cluster.kill(1);
-      takeSnapshot();
+      temporary.copyFolder(1);
       cluster.start(1);
       client.put("job/state", "a restart ends no token", WriteOptions.fencedBy(first));
 
@@ -49,8 +44,7 @@ class LostPastIT {
       try (View view = client.view(KeyRange.prefix("config/"))) {
         assertThat(view.snapshot().asMap()).hasSize(2);
         cluster.kill(1);
-        Files.move(data, data.resolveSibling("replaced"));
-        Files.move(snapshot, data);
+        temporary.putBackCopy(1);
         cluster.start(1);
 
         await().atMost(Duration.ofMinutes(2)).until(() -> view.snapshot().asMap().size() == 1);
@@ -60,14 +54,6 @@ class LostPastIT {
       assertThat(next.token()).isGreaterThan(lost.token()).isLessThan(100_000_000_000_000L);
       assertThatThrownBy(() -> client.put("job/state", "late", WriteOptions.fencedBy(lost)))
           .isInstanceOf(FencedException.class);
-    }
-  }
-
-  private void takeSnapshot() throws IOException {
-    try (Stream<Path> paths = Files.walk(data)) {
-      for (Path path : paths.toList()) {
-        Files.copy(path, snapshot.resolve(data.relativize(path)));
-      }
     }
   }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +48,7 @@ class OlderCopyIT {
     put("balance", "new");
     awaitEqualStates();
     cluster.kill(follower);
-    putBack(follower);
+    temporary.putBackCopy(follower);
 
     cluster.start(follower);
 
@@ -72,7 +71,7 @@ class OlderCopyIT {
     awaitCommitOnRecord(keeper);
     cluster.killAll();
     for (int other : others) {
-      putBack(other);
+      temporary.putBackCopy(other);
       cluster.start(other);
     }
     put("balance", "of another history");
@@ -137,19 +136,9 @@ class OlderCopyIT {
   private void copy(int node) throws Exception {
     awaitEqualStates();
     cluster.kill(node);
-    Path data = dataOf(node);
-    try (Stream<Path> paths = Files.walk(data)) {
-      for (Path path : paths.toList()) {
-        Files.copy(path, data.resolveSibling("copy").resolve(data.relativize(path)));
-      }
-    }
+    temporary.copyFolder(node);
     cluster.start(node);
     awaitEqualStates();
-  }
-
-  private void putBack(int node) throws IOException {
-    Files.move(dataOf(node), dataOf(node).resolveSibling("replaced"));
-    Files.move(dataOf(node).resolveSibling("copy"), dataOf(node));
   }
 
   private Path dataOf(int node) {

@@ -64,6 +64,54 @@ class KubernetesOnPalisadeIT {
     }
   }
 
+  @Test
+  void watchesOutlastARestartOfAllNodesAndTheCacheShowsTheTruthAfterARollback() throws Exception {
+    ControlPlane api = ControlPlane.withoutEtcd(folder);
+    try (ProcessCluster store = ProcessCluster.create(3)) {
+      List<String> endpoints = store.start().etcdEndpoints();
+      api.startTheApiServer(endpoints.stream().map("http://"::concat).collect(joining(",")));
+      await().atMost(PATIENCE).until(() -> create(api, "a", 1) == 201);
+      String afterA = api.get(MAPS + "/a").at("/metadata/resourceVersion").asString();
+
+      store.cluster().killAll();
+      for (int node = 1; node <= 3; node++) {
+        store.copyFolder(node);
+      }
+      store.start();
+      await().atMost(PATIENCE).until(() -> List.of(201, 409).contains(create(api, "lost", 1)));
+
+      // A cache that had listed again would refuse this version as too old.
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(changesAfter(api, afterA)).containsExactly("ADDED lost"));
+      assertThat(cachedNames(api)).containsExactly("a", "lost");
+
+      store.cluster().killAll();
+      for (int node = 1; node <= 3; node++) {
+        store.putBackCopy(node);
+      }
+      store.start();
+
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(cachedNames(api)).containsExactly("a"));
+      await().atMost(PATIENCE).until(() -> List.of(201, 409).contains(create(api, "b", 1)));
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(cachedNames(api)).containsExactly("a", "b"));
+    } finally {
+      api.stop();
+    }
+  }
+
+  private static List<String> cachedNames(ControlPlane api) throws Exception {
+    List<String> names = new ArrayList<>();
+    api.get(OURS + "&resourceVersion=0")
+        .path("items")
+        .forEach(item -> names.add(item.at("/metadata/name").asString()));
+    return names;
+  }
+
   private static int create(ControlPlane api, String name, int bytes) throws Exception {
     String map =
         """

@@ -185,7 +185,7 @@ class BootstrapTest {
     Membership alone =
         Membership.ofVoters(List.of(self))
             .withAddresses(Map.of(self, new MemberAddress(a.peer, a.client)));
-    new NewNode(77, self, alone, Continuation.SAME_EPOCH)
+    new NewNode(77, self, alone, Continuation.KEPT_REVISIONS)
         .restoreFrom(BootstrapTest::atRevision41, a.data());
 
     ServerConfig config = a.start(true, b, c).get();
