@@ -88,15 +88,18 @@ class AnotherClusterTest {
   @Test
   @Tag("long")
   void aTokenIsRefusedWhereTheSameNumberIsLive() throws IOException {
-    FenceToken old = client.fences().grant("job", "old");
+    FenceToken first = client.fences().grant("job", "old");
     node.replaceBy("second");
+    FenceToken old;
     try (PalisadeClient other = node.newClient()) {
-      assertThat(other.fences().grant("job", "new")).isEqualTo(old);
+      long live = other.fences().grant("job", "new").token();
+      assertThat(live).isGreaterThan(first.token());
+      old = new FenceToken("job", live, first.cluster()); // As with a clock that is wrong.
 
       assertOfOtherCluster(() -> client.put("k", "late", WriteOptions.fencedBy(old)));
       assertOfOtherCluster(() -> other.put("k", "late", WriteOptions.fencedBy(old)));
       assertOfOtherCluster(() -> other.fences().check(old));
-      assertOfOtherCluster(() -> client.fences().release(new FenceToken("job", old.token())));
+      assertOfOtherCluster(() -> client.fences().release(new FenceToken("job", first.token())));
     }
     String fence = "job:" + old.token();
     Run underTheLock =
@@ -153,8 +156,9 @@ class AnotherClusterTest {
     try (View view = viewAtAHighRevision()) {
       assertThat(client.cluster()).isZero();
       node.replaceBy("first");
+      client.put("config/host", "new");
 
-      assertWaitsForANewListing(view, client.put("config/host", "new").revision());
+      assertWaitsForANewListing(view, client.get("unrelated").kv().orElseThrow().modRevision());
     }
   }
 
@@ -255,7 +259,7 @@ class AnotherClusterTest {
 
   @Test
   @Tag("long")
-  void aLeaderIsToldAndIsElectedAgainWithALowerToken() throws Exception {
+  void aLeaderIsToldAndIsElectedAgainWithAHigherToken() throws Exception {
     List<Object> heard = new CopyOnWriteArrayList<>();
     Leadership candidate =
         client.elections().join("boss", AcquireOptions.standard().ttl(TTL), recordingTo(heard));
@@ -269,7 +273,9 @@ class AnotherClusterTest {
     node.replaceBy("second");
 
     await().atMost(PATIENCE).until(() -> heard.size() == 4);
-    assertThat(heard.subList(2, 4)).containsExactly(LossReason.CLUSTER_CHANGED, heard.getFirst());
+    assertThat(heard.get(2)).isEqualTo(LossReason.CLUSTER_CHANGED);
+    assertThat(((FenceToken) heard.get(3)).token())
+        .isGreaterThan(((FenceToken) heard.get(1)).token());
     assertThat(endOf(observer)).isInstanceOf(ClusterChangedException.class);
   }
 

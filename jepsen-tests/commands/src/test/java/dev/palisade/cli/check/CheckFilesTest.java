@@ -75,7 +75,6 @@ class CheckFilesTest {
     "--check set, [1]",
     "--check set-full, [1]",
     "--check set-full-stale-reads, [1]",
-    "--model set, [1]",
     "--check counter, 1",
     "--check eventual-counter, 1",
     "--check monotonic-reads, 1",

@@ -50,12 +50,17 @@ final class ProcessRoster {
         node.featureLevel() == FeatureLevel.OLDEST
             ? null
             : new RosterKeeper(
-                node.id(),
-                node.featureLevel(),
-                wal.hardState(),
-                RosterFile.open(node.hardware().disk()),
-                rng.next(),
-                ports);
+                node.id(), node.featureLevel(), wal.hardState(), openFile(), rng.next(), ports);
+  }
+
+  /** A real bootstrap records the founders' level in the folder that it installs. */
+  private RosterFile openFile() throws IOException {
+    RosterFile file = RosterFile.open(node.hardware().disk());
+    if (node.replacesLostMembers()
+        && file.content().equals(new RosterFile.Content(Roster.EMPTY, null, 0))) {
+      file.write(new RosterFile.Content(Roster.EMPTY, null, node.featureLevel()));
+    }
+    return file;
   }
 
   long folder() {

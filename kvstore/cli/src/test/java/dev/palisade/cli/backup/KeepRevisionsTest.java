@@ -13,7 +13,7 @@ class KeepRevisionsTest {
     assertThat(parse()).isEqualTo(Continuation.NEW_EPOCH);
     assertThat(parse("--revision-jump=small")).isEqualTo(Continuation.SMALL_JUMP);
     assertThat(parse("--revision-jump=large")).isEqualTo(Continuation.LARGE_JUMP);
-    assertThat(parse("--keep-revisions")).isEqualTo(Continuation.SAME_EPOCH);
+    assertThat(parse("--keep-revisions")).isEqualTo(Continuation.KEPT_REVISIONS);
   }
 
   @Test
