@@ -15,6 +15,8 @@ import dev.palisade.proto.kv.StatusResponse;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -61,7 +63,9 @@ final class Node implements AutoCloseable {
     List<String> lines = new ArrayList<>();
     TreeSet<Long> times = new TreeSet<>();
     lines.add("compacted " + status.getCompactedRevision());
-    for (long at = Math.max(1, status.getCompactedRevision()); at <= status.getRevision(); at++) {
+    for (long at = Math.max(1, status.getCompactedRevision());
+        at <= status.getRevision() && !isInGap(at);
+        at++) {
       List<KeyValue> pairs = pairsAt(at);
       lines.add("revision %d: %d keys, %s".formatted(at, pairs.size(), checksum(pairs)));
       pairs.stream()
@@ -82,6 +86,19 @@ final class Node implements AutoCloseable {
         .forEach(pair -> lines.add(text(pair)));
     addFences(lines);
     return String.join("\n", lines) + "\n";
+  }
+
+  /** The old program's revisions end at the first gap. */
+  private boolean isInGap(long revision) {
+    try {
+      kv().range(everything().setAtRevision(revision).setCountOnly(true).build());
+      return false;
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+        throw e;
+      }
+      return true;
+    }
   }
 
   private void addFences(List<String> lines) {

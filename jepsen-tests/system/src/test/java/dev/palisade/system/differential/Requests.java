@@ -28,11 +28,13 @@ import java.util.stream.Stream;
 final class Requests {
   static final ByteString ZERO = bytes("\0");
 
+  /** None ends with the id of a lease: such a key is a lock's, and makes the revision jump. */
   private static final List<ByteString> KEYS =
-      Stream.of("a", "a\0", "a/", "a/1", "a/2", "a0", "b", "b/1", "c", "\0", "\377", "\377\377")
+      Stream.of("a", "a\0", "a/", "a/3", "a/4", "a0", "b", "b/3", "c", "\0", "\377", "\377\377")
           .limit(KnownDifferences.MOST_KEYS)
           .map(Requests::bytes)
           .toList();
+
   private static final List<ByteString> VALUES =
       Stream.of("", "1", "10", "2", "v", "\0", "\200\377").map(Requests::bytes).toList();
   private static final List<Long> LEASES = List.of(1L, 2L, 77L, -5L, 1L << 53, Long.MAX_VALUE);

@@ -44,9 +44,25 @@ class EtcdSnapshotIT {
 
       // Only their age keeps the revisions, which have no times.
       moved.configure("keep-revisions=1", "keep-seconds=600");
-      past.assertSameAt(start(moved, "etcd.db"));
+      past.assertSameAt(start(moved, "etcd.db", "--keep-revisions"));
       assertThat(moved.run(Run.in(folder), "get", "a", "--at-time=2020-01-01T00:00:00Z").err())
           .contains("keeps no times");
+    }
+  }
+
+  @Test
+  void aRestoredFileRepeatsNoRevisionThatEtcdHasMadeSince() throws Exception {
+    try (RealEtcd etcd = new RealEtcd(folder);
+        ProcessCluster moved = ProcessCluster.create(1)) {
+      etcdctl(etcd.address(), "put", "config", "one");
+      etcdctl(etcd.address(), "snapshot", "save", folder.resolve("night.db").toString());
+
+      start(moved, "night.db");
+
+      try (PalisadeClient client = moved.client()) {
+        assertThat(client.get("config").kv().orElseThrow().modRevision()).isEqualTo(2);
+        assertThat(client.put("config", "two").revision()).isBetween(1L << 40, 99_999_999_999_999L);
+      }
     }
   }
 
