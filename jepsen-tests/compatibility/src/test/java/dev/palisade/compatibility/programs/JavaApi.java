@@ -76,6 +76,8 @@ record JavaApi(Map<String, Signatures> artifacts) {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
+    // A record has only the relocated classes that are supertypes, and not their exceptions.
+    options.addIgnoreMissingClassRegularExpression("dev\\.palisade\\.shaded\\..*");
     // Supertypes from other projects come from the class path of the tests.
     options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setOldClassPath(classPath(scratch.resolve("earlier")));

@@ -204,8 +204,8 @@ class SnapshotIT {
             .isThrownBy(() -> client.put("x", "y", WriteOptions.fencedBy(oldToken)));
         long next = client.put("after", "x").revision();
         assertThat(next)
-            .as("above all that the old cluster can have made")
-            .isBetween(Long.parseLong(revision) + 1_000_000_000_000L, RevisionJump.SMALL_BELOW);
+            .as("above what the old cluster can have made in a second")
+            .isBetween(Long.parseLong(revision) + 100_000, RevisionJump.SMALL_BELOW);
         FenceToken token = client.fences().grant("the-fence", "other");
         assertThat(token.token()).as("tokens go on rising").isEqualTo(next + 1);
         client.put("x", "y", WriteOptions.fencedBy(token));

@@ -92,20 +92,16 @@ class FirstStepsIT {
   }
 
   @Test
-  void aRewindToBeforeTheClusterBeganWarnsAndStillWorks() {
-    String warning = "before the cluster began";
+  void aRewindToBeforeTheClusterBeganNeedsItsRevision() {
     try (PalisadeClient client = plain.client()) {
-      long later = client.put("older", "1").revision();
       client.put("young/a", "1");
-      assertThat(run("rewind", "young/", "--at-revision=" + later).err()).isEmpty();
-      assertThat(run("rewind", "young/", "--at-revision=1").err()).contains(warning);
-      assertThat(run("rewind", "young/", "--at-revision=1", "--keep-new").err()).isEmpty();
-      assertThat(run("rewind", "young/", "--at-time=1d").err())
-          .contains(warning, "give --at-time 2");
 
-      Run scripted = run("rewind", "young/", "--at-time=1d", "--yes", "-o", "json");
-      assertThat(ok(scripted)).contains("\"changed\": 1").hasLineCount(1);
-      assertThat(scripted.err()).startsWith("{\"warning\"").contains(warning).hasLineCount(1);
+      Run mistyped = run("rewind", "young/", "--at-time=1d", "--yes");
+      assertThat(mistyped.exitCode()).isEqualTo(ExitCode.USAGE);
+      assertThat(mistyped.err()).contains("before the cluster's first write", "--at-revision 1");
+
+      Run meant = run("rewind", "young/", "--at-revision=1", "--yes", "-o", "json");
+      assertThat(ok(meant)).contains("\"changed\": 1").hasLineCount(1);
     }
   }
 

@@ -145,9 +145,9 @@ class KeyCommandsIT {
     Run old = run("get", "c/1", "--at-revision", "2");
     assertThat(old.exitCode()).isEqualTo(ExitCode.ERROR);
     assertThat(old.err()).contains("is below the compacted revision " + newest);
-    Run ahead = run("compact", "1000000000");
+    Run ahead = run("compact", "100000000000000");
     assertThat(ahead.exitCode()).isEqualTo(ExitCode.ERROR);
-    assertThat(ahead.err()).contains("cannot compact at revision 1000000000: the newest is ");
+    assertThat(ahead.err()).contains("cannot compact at revision 100000000000000: the newest is ");
     assertThat(run("compact").exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(run("compact", "5", "--keep", "3").exitCode()).isEqualTo(ExitCode.USAGE);
   }
@@ -312,9 +312,9 @@ class KeyCommandsIT {
 
     assertThat(ok("fence", "history", "f3").out())
         .matches(
-            "(?s)TOKEN +HOLDER +SINCE +UNTIL\n +%s +a +%s +%s\n +%s +b +%s +%s\n"
+            "(?s) *TOKEN +HOLDER +SINCE +UNTIL\n *%s +a +%s +%s\n *%s +b +%s +%s\n"
                     .formatted(first, TIME, TIME, second, TIME, TIME)
-                + "\nREFUSED +HOLDER +WHY .*\n +"
+                + "\n *REFUSED +HOLDER +WHY .*\n *"
                 + first
                 + " +a +stale .*\n");
     assertThat(ok("fence", "history", "f4", "-o", "json").out())
