@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,7 +78,10 @@ record JavaApi(Map<String, Signatures> artifacts) {
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
     // A record has only the relocated classes that are supertypes, and not their exceptions.
-    options.addIgnoreMissingClassRegularExpression("dev\\.palisade\\.shaded\\..*");
+    options
+        .getIgnoreMissingClasses()
+        .setIgnoreMissingClassRegularExpression(
+            List.of(Pattern.compile("dev\\.palisade\\.shaded\\..*")));
     // Supertypes from other projects come from the class path of the tests.
     options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setOldClassPath(classPath(scratch.resolve("earlier")));
