@@ -69,7 +69,7 @@ class TransferIT {
 
   @Test
   void anExportThatFailsAtOncePrintsNothingAndItsImportFails() throws IOException {
-    Run failed = run("export", "--at-revision=999999999");
+    Run failed = run("export", "--at-revision=99999999999999");
     Files.writeString(folder.resolve("failed.jsonl"), failed.out());
 
     assertThat(failed.exitCode()).isNotZero();

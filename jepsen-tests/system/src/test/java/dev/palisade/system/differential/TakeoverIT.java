@@ -13,6 +13,7 @@ import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.LeaseLeasesRequest;
 import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.TxnRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +83,8 @@ class TakeoverIT {
     }
     members.forEach(Member::awaitServing);
     List<Answer> taken = history(lagging, acknowledged);
-    assertThat(revisionOf(lagging)).isBetween(acknowledged, acknowledged + 1);
+    assertThat(revisionOf(lagging)).as("after the first gap").isGreaterThan(1L << 40);
+    assertThat(modRevisionOf(lagging, "writer")).isBetween(acknowledged, acknowledged + 1);
 
     killAll();
     lagging.startEtcd();
@@ -156,7 +158,7 @@ class TakeoverIT {
   }
 
   @Test
-  void aLearnerComesAlongAndOnlyPalisadesFileJumpsAfterARestore() throws Exception {
+  void aLearnerComesAlongAndARestoreOfPalisadesFileEndsItsTokens() throws Exception {
     Member voter = plan(2);
     Member learner = members.getLast();
     Path file = folder.resolve("snapshot");
@@ -174,7 +176,7 @@ class TakeoverIT {
     assertThat(etcdctl(voter.address(), "member", "list"))
         .containsPattern("m1, .*true")
         .containsPattern("m0, .*false");
-    assertThat(revisionOf(voter)).isEqualTo(2);
+    assertThat(modRevisionOf(voter, "key")).isEqualTo(2);
     etcdctl(voter.address(), "put", "palisade/fences/job", "holder");
     etcdctl(voter.address(), "snapshot", "save", file.toString());
 
@@ -185,7 +187,8 @@ class TakeoverIT {
     }
     members.forEach(Member::awaitServing);
 
-    assertThat(revisionOf(voter)).isGreaterThan(1L << 40).isEqualTo(revisionOf(learner));
+    assertThat(revisionOf(voter)).isGreaterThan(1L << 40);
+    await().atMost(Duration.ofSeconds(90)).until(() -> revisionOf(voter) == revisionOf(learner));
     assertThat(etcdctl(learner.address(), "get", "key")).contains("value");
     assertThat(etcdctl(learner.address(), "get", "palisade/fences/job")).isEmpty();
   }
@@ -216,7 +219,7 @@ class TakeoverIT {
   private static List<String> fieldsAt(String address) throws Exception {
     return etcdctl(address, ROOT, "get", "", "--from-key", "-w", "fields")
         .lines()
-        .filter(line -> !line.matches(".*(ID|Term)\".*"))
+        .filter(line -> !line.matches(".*(ID|Term|\"Revision)\".*"))
         .toList();
   }
 
@@ -270,6 +273,13 @@ class TakeoverIT {
     try (Endpoint store = new GrpcEndpoint(member.address())) {
       return Comparison.revision(
           Comparison.must(store, RangeRequest.newBuilder().setKey(Requests.ZERO).build()));
+    }
+  }
+
+  private static long modRevisionOf(Member member, String key) {
+    try (Endpoint store = new GrpcEndpoint(member.address())) {
+      RangeRequest get = RangeRequest.newBuilder().setKey(Requests.bytes(key)).build();
+      return ((RangeResponse) Comparison.must(store, get)).getKvs(0).getModRevision();
     }
   }
 

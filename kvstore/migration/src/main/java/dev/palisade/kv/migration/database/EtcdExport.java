@@ -154,14 +154,14 @@ public final class EtcdExport implements AutoCloseable {
 
   /**
    * etcd lets a watch begin at its compacted revision, whose changes must therefore be whole. It
-   * also knows no epochs, so a client from before the last restore or gap must find its revision
+   * also knows no epochs, so a client from before the last restore must find its revision
    * compacted.
    */
   private long firstWatchedRevision(StateSummary state) {
     Epochs epochs = new Epochs(new StateHash(0, 0));
     epochs.load(snapshot);
     return Math.max(
-        state.compactedRevision() == 0 ? 0 : state.compactedRevision() + 1, epochs.jumpedAt());
+        state.compactedRevision() == 0 ? 0 : state.compactedRevision() + 1, epochs.restoredAt());
   }
 
   private Map<String, BoltWriter.Bucket> buckets(EtcdUsers users, boolean isFinal) {

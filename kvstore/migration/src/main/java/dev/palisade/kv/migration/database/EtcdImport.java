@@ -95,7 +95,9 @@ public final class EtcdImport {
 
   /** The first step of {@link #fill}, after which the caller may apply the rest of etcd's log. */
   public void begin(Store empty) throws IOException {
-    HistorySurvey survey = new HistorySurvey(database.compactedRevision());
+    // The history that this builds has every revision, so it must begin after the gaps.
+    long lastJump = database.palisadeBucket() instanceof PalisadeBucket of ? of.lastJump() : 0;
+    HistorySurvey survey = new HistorySurvey(Math.max(database.compactedRevision(), lastJump));
     database.forEachChange(
         change -> {
           survey.add(change);

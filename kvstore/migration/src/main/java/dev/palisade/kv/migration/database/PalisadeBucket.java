@@ -5,6 +5,7 @@ import dev.palisade.kv.migration.bbolt.BoltWriter;
 import dev.palisade.kv.state.CarriedRows;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.StateHash;
@@ -34,6 +35,7 @@ public final class PalisadeBucket {
   private final BoltFile file;
   private final boolean hasEtcdRun;
   private boolean hasLastingRows;
+  private long lastJump;
   private byte[] end = {};
 
   private PalisadeBucket(BoltFile file) throws IOException {
@@ -65,6 +67,11 @@ public final class PalisadeBucket {
   /** Whether its roles and credentials count, instead of the users in etcd's buckets. */
   public boolean hasUsers() {
     return !hasEtcdRun;
+  }
+
+  /** The revision of the last restore or gap that comes back with its rows; 0 for none. */
+  long lastJump() {
+    return hasEtcdRun ? 0 : lastJump;
   }
 
   /** What its restore means, for the operator. */
@@ -128,6 +135,9 @@ public final class PalisadeBucket {
           } else {
             add(sum, key, value);
             hasLastingRows |= isLasting(key);
+            if (key.length == 1 + Long.BYTES && key[0] == Layout.EPOCHS) {
+              lastJump = Math.max(lastJump, BigEndian.getLong(key, 1));
+            }
           }
         });
     if (!Arrays.equals(end, sealed(Arrays.copyOf(end, FIELDS_BYTES), sum))) {

@@ -16,6 +16,9 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.Entry;
+import dev.palisade.raft.EntryId;
+import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.FeatureLevel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -163,6 +166,28 @@ class EtcdExportTest {
 
     assertThat(changesIn(file)).containsExactly("3 a=2", jumped + " ");
     assertThat(restore(file, NOW_MILLIS + 1_000).machine.revision()).isEqualTo(jumped + 100_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1_798_000_000_000L})
+  void theFileHasTheHistoryAcrossGapsAndCanBeRestored(long gapMillis) throws IOException {
+    state.atLevel(FeatureLevel.SAFE_DEFAULTS).run(put("a", "1"));
+    long gap = leaveGap(gapMillis);
+    state.run(put("a", "22"));
+    long last = leaveGap(gapMillis);
+    Path file = export(state, false);
+
+    assertThat(changesIn(file)).containsExactly("2 a=1", (gap + 1) + " a=2", last + " ");
+    TestMachine restored = restore(file, NOW_MILLIS);
+    assertThat(restored.value("a")).isEqualTo("22");
+    assertThat(restored.machine.revision()).isGreaterThan(last);
+    assertThat(restored.run(put("a", "3"))).isInstanceOf(Outcome.PutDone.class);
+  }
+
+  private long leaveGap(long wallMillis) {
+    EntryId next = new EntryId(state.machine.appliedIndex() + 1, 1);
+    state.machine.apply(List.of(new Entry(next, EntryKind.NO_OP, 0, Entry.gap(wallMillis))));
+    return state.machine.revision();
   }
 
   @Test
