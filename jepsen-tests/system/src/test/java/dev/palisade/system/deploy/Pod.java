@@ -72,7 +72,7 @@ final class Pod {
     return process != null && process.isAlive();
   }
 
-  /** Reads the config maps and secrets anew, as each start of a container does. */
+  /** Reads the config maps and secrets again, as each start of a container does. */
   void start() throws IOException, InterruptedException {
     Map<String, String> env = new TreeMap<>();
     for (JsonNode source : container.path("envFrom")) {

@@ -67,8 +67,8 @@ public final class RawText {
   }
 
   /**
-   * As {@link #printable}, but line breaks and tabs stay. So whoever builds the lines must escape
-   * the texts of users in them, or those could forge a line.
+   * As {@link #printable}, but line breaks and tabs stay. So the code that builds the lines must
+   * escape the texts of users in them, or those could forge a line.
    */
   public static String printableLines(String text) {
     return printable(text, "\n\t");

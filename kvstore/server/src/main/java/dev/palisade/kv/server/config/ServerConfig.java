@@ -323,7 +323,7 @@ public record ServerConfig(
         memory.clientLimits());
   }
 
-  /** Whoever sets keep-revisions relies on its bound, so the default time does not apply then. */
+  /** An explicit keep-revisions is a bound, so the default time does not apply then. */
   private static long keepSecondsOf(GivenSettings given) {
     if (!given.get(ConfigKey.KEEP_SECONDS).value().isBlank()) {
       return given.number(ConfigKey.KEEP_SECONDS);

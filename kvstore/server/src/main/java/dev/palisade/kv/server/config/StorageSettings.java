@@ -42,7 +42,7 @@ public record StorageSettings(
         cutsHistory(given) && !given.isTrue(ConfigKey.ETCD_STRICT));
   }
 
-  /** Whoever names a time relies on that much history. */
+  /** An operator who names a time relies on that much history. */
   private static boolean cutsHistory(GivenSettings given) {
     if (!given.text(ConfigKey.CUT_HISTORY).isEmpty()) {
       return given.isTrue(ConfigKey.CUT_HISTORY);

@@ -79,7 +79,7 @@ public final class Proofs {
         || proves(shown, by);
   }
 
-  /** Whoever wants a lock must be able to write its keys, but not the data beside them. */
+  /** A contender must be able to write the keys of a lock, but not the data beside them. */
   private boolean competesFor(LockKeys lock, Step.Put put) {
     if (!hasOnlyContenders(lock, KeyRange.ofKey(put.key()))) {
       return false;

@@ -213,7 +213,7 @@ public final class Ownership {
     return state == null ? null : locks.withLiveHolder(state);
   }
 
-  /** The same for a client that waits: it names etcd's clients while it is their turn. */
+  /** The holder as a waiter sees it, which names etcd's clients while it is their turn. */
   public @Nullable FenceState obstacleOf(String lock) {
     FenceState state = fences.find(lock);
     return state == null ? null : locks.obstacleOf(lock, state);
