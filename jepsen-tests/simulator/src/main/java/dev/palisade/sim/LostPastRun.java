@@ -67,7 +67,7 @@ final class LostPastRun {
     RunReport.Failure failure = new Phases(world).failureOf(this::found);
     if (failure == null && rng.chance(0.25)) {
       earlierMillis = (world.scheduler().nowNanos() + DOWNTIME) / 1_000_000;
-      tokens.lost();
+      tokens.replaced();
       world = new World(scenario.seed(), settings, scenario.settings(), listener);
       world.trace().note("all folders are lost, and a new cluster begins");
       failure = new Phases(world).failureOf(this::found);

@@ -38,6 +38,14 @@ public final class TokensOfAllHistories {
     lostTokens.put(requests + 1, tokens.isEmpty() ? 0 : tokens.lastKey());
   }
 
+  /**
+   * A new cluster follows. It refuses the old sessions by its identity, and may reuse their ids.
+   */
+  public void replaced() {
+    lost();
+    sessions.clear();
+  }
+
   /** How many tokens were granted. */
   public long granted() {
     return granted;
