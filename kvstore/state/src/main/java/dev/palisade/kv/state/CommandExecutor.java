@@ -119,8 +119,8 @@ final class CommandExecutor {
         new LockCommands(fences, fenceRoom, ownership.leases(), ownership.locks(), revisions);
     fenceCommands =
         new FenceCommands(fences, fenceRoom, protections, lockCommands, revisions, membership);
-    etcdTurns = new EtcdTurns(fences, ownership.locks(), lockCommands);
-    leased.queues().listen(etcdTurns);
+    etcdTurns = new EtcdTurns(keyspace, fences, ownership.locks(), lockCommands);
+    leased.listen(etcdTurns);
     fenceSteps = new FenceSteps(fenceCommands, lockCommands, revisions);
     liveTokens = new LiveTokens(token -> fences.check(token) == null, lockCommands::liveToken);
     quotaCommands = new QuotaCommands(keyspace);
@@ -210,6 +210,7 @@ final class CommandExecutor {
       }
     }
     long before = position.revision;
+    etcdTurns.begin(command);
     Outcome outcome = execute(command, intoBatch, at, entryHlc, answer);
     long made = position.revision - before;
     Invariant.check(made >= 0, "E1: the revision never falls: %d after %d", before + made, before);

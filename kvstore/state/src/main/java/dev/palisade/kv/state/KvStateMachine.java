@@ -172,7 +172,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     protections = new Protections(hash, bounds);
     membership = new MembershipRow(hash);
     access = new Access(hash, membership::drains, () -> position.revision);
-    ownership = new Ownership(store, hash, bounds, fences, membership);
+    ownership = new Ownership(store, hash, bounds, sizes, fences, membership);
     sessions = new Sessions(hash, bounds, membership::drains);
     boolean isFromEtcd = store.get(Layout.IMPORTED_KEY) != null;
     foreignLeases =

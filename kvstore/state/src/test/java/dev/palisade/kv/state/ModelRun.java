@@ -183,10 +183,11 @@ public final class ModelRun {
     };
   }
 
-  /** Unlike the twin, it writes even small deletions in pieces. */
+  /** Unlike the twin, it writes even small deletions in pieces, and may have hardly any cache. */
   private KvStateMachine open() {
+    StateSizes caches = log.size() % 2 == 0 ? StateSizes.STANDARD : new StateSizes(200, 0, 1);
     return new KvStateMachine(
-        crashing.store(), BOUNDS, SmallBounds.inPieces(StateSizes.STANDARD, 1 + log.size() % 3));
+        crashing.store(), BOUNDS, SmallBounds.inPieces(caches, 1 + log.size() % 3));
   }
 
   private void crash() {

@@ -30,7 +30,7 @@ public final class LeasedKeys {
   private final Store store;
   private final StateHash hash;
   private final Leases leases;
-  private final QueueKeys queues = new QueueKeys();
+  private QueueKeys.@Nullable Listener queues;
 
   public LeasedKeys(Store store, StateHash hash, Leases leases) {
     this.store = store;
@@ -38,9 +38,9 @@ public final class LeasedKeys {
     this.leases = leases;
   }
 
-  /** Those of the keys that stand in the queue of an etcd lock. */
-  public QueueKeys queues() {
-    return queues;
+  /** Reports all further changes of the queues of etcd's locks to this listener. */
+  public void listen(QueueKeys.Listener listener) {
+    queues = listener;
   }
 
   /** Why a key cannot be attached to this lease, or null if it can. */
@@ -70,14 +70,19 @@ public final class LeasedKeys {
       byte[] row = rowKey(fromLease, key);
       hash.subtract(Layout.LEASED_KEYS, row, NOTHING);
       batch.delete(row);
+      if (queues != null && QueueKeys.nameOf(key, fromLease) instanceof String name) {
+        queues.left(name);
+      }
     }
     if (toLease != 0) {
       leases.countKey(leaseOf(key, toLease), key, 1);
       byte[] row = rowKey(toLease, key);
       hash.add(Layout.LEASED_KEYS, row, NOTHING);
       batch.put(row, NOTHING);
+      if (queues != null && QueueKeys.nameOf(key, toLease) instanceof String name) {
+        queues.entered(name, toLease);
+      }
     }
-    queues.moved(key, fromLease, toLease);
   }
 
   /**

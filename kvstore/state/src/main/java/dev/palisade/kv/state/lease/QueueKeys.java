@@ -4,18 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.palisade.kv.state.command.Limits;
-import dev.palisade.kv.state.store.BigEndian;
-import dev.palisade.kv.state.store.Layout;
-import dev.palisade.kv.state.store.RowDamage;
-import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the keys in the queue of each etcd lock. Such a key is {@code NAME/LEASE}, where LEASE is
- * the id of the key's own lease; other keys below {@code NAME/} are data. The counts are only in
- * memory, and are kept at every feature level. Not thread-safe.
+ * Recognizes the keys in the queue of an etcd lock. Such a key is {@code NAME/LEASE}, where LEASE
+ * is the id of the key's own lease; other keys below {@code NAME/} are data.
  */
 public final class QueueKeys {
   /** Of the lowest id in decimal. */
@@ -25,12 +19,10 @@ public final class QueueKeys {
   public interface Listener {
     void entered(String name, long lease);
 
-    /** The last key of this queue has left. */
-    void emptied(String name);
+    void left(String name);
   }
 
-  private final TreeMap<String, Integer> counts = new TreeMap<>();
-  private @Nullable Listener listener;
+  private QueueKeys() {}
 
   /** The lock in whose queue a key with this lease stands; null if it stands in none. */
   public static @Nullable String nameOf(byte[] key, long lease) {
@@ -69,50 +61,5 @@ public final class QueueKeys {
     return id.equals(Long.toString(lease, 16))
         || id.equals(Long.toHexString(lease))
         || id.equals(Long.toString(lease));
-  }
-
-  /** Counts the keys of the store. */
-  public void load(Store store) {
-    byte[] from = {Layout.LEASED_KEYS};
-    try (Store.Cursor rows =
-        store.scan(from, Layout.endOf(Layout.LEASED_KEYS), Store.Direction.ASCENDING)) {
-      for (; rows.valid(); rows.next()) {
-        byte[] row = rows.key();
-        if (row.length <= 1 + Long.BYTES) {
-          throw RowDamage.contradiction("a row of the leased keys names no key");
-        }
-        String name = nameOf(Layout.restAfterNumber(row), BigEndian.getLong(row, 1));
-        if (name != null) {
-          counts.merge(name, 1, Integer::sum);
-        }
-      }
-    }
-  }
-
-  /** Reports all further changes to this listener. */
-  public void listen(Listener now) {
-    listener = now;
-  }
-
-  /** Whether the queue with this name has a key. */
-  public boolean has(String name) {
-    return counts.containsKey(name);
-  }
-
-  /** A key is now attached to another lease; 0 stands for none. */
-  void moved(byte[] key, long fromLease, long toLease) {
-    String left = fromLease == 0 ? null : nameOf(key, fromLease);
-    if (left != null
-        && counts.computeIfPresent(left, (_, count) -> count == 1 ? null : count - 1) == null
-        && listener != null) {
-      listener.emptied(left);
-    }
-    String entered = toLease == 0 ? null : nameOf(key, toLease);
-    if (entered != null) {
-      counts.merge(entered, 1, Integer::sum);
-      if (listener != null) {
-        listener.entered(entered, toLease);
-      }
-    }
   }
 }

@@ -1,8 +1,10 @@
 package dev.palisade.kv.state.lock;
 
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.Version;
 import dev.palisade.kv.state.lease.QueueKeys;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ public final class EtcdTurns implements QueueKeys.Listener {
   /** The leader makes a check every second while there are claims. */
   static final int CLAIM_CHECKS = 3;
 
+  private final Keyspace keyspace;
   private final Fences fences;
   private final Locks locks;
   private final LockCommands commands;
@@ -39,10 +42,35 @@ public final class EtcdTurns implements QueueKeys.Listener {
   private final List<Map.Entry<String, Long>> entered = new ArrayList<>();
   private final TreeSet<String> emptied = new TreeSet<>();
 
-  public EtcdTurns(Fences fences, Locks locks, LockCommands commands) {
+  public EtcdTurns(Keyspace keyspace, Fences fences, Locks locks, LockCommands commands) {
+    this.keyspace = keyspace;
     this.fences = fences;
     this.locks = locks;
     this.commands = commands;
+  }
+
+  /** Begins a command: makes sure of the keys of each lock that it may ask for. */
+  public void begin(Command command) {
+    locks.queueKeys().trim();
+    switch (command) {
+      case Command.Acquire acquire -> recall(acquire.lock());
+      case Command.SpareAcquire spare -> recall(spare.acquire().lock());
+      case Command.Txn txn -> recall(txn.root());
+      default -> {}
+    }
+  }
+
+  private void recall(Step step) {
+    if (step instanceof Step.TakeFence take && take.lease() != 0) {
+      recall(take.fence());
+    } else if (step instanceof Step.Choice choice) {
+      choice.success().forEach(this::recall);
+      choice.failure().forEach(this::recall);
+    }
+  }
+
+  private void recall(String name) {
+    locks.queueKeys().recall(name, keyspace);
   }
 
   /**
@@ -94,14 +122,16 @@ public final class EtcdTurns implements QueueKeys.Listener {
 
   @Override
   public void entered(String name, long lease) {
+    locks.queueKeys().add(name);
     if (locks.claimOf(name, lease) != null) {
       entered.add(Map.entry(name, lease));
     }
   }
 
   @Override
-  public void emptied(String name) {
-    if (locks.excludesKeys() && locks.find(name) != null) {
+  public void left(String name) {
+    locks.queueKeys().remove(name);
+    if (locks.excludesKeys() && locks.find(name) != null && !locks.isHeldByKeys(name)) {
       emptied.add(name);
     }
   }

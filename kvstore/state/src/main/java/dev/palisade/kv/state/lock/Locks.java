@@ -6,7 +6,6 @@ import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.Leases;
-import dev.palisade.kv.state.lease.QueueKeys;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MembershipRow;
@@ -33,7 +32,7 @@ public final class Locks {
 
   private final StateHash hash;
   private final Leases leases;
-  private final QueueKeys queueKeys;
+  private final QueueCounts queueKeys;
   private final MembershipRow membership;
   private final Shares bytes;
   private final int mostHandovers;
@@ -61,10 +60,14 @@ public final class Locks {
 
   /** Starts without locks. A place counts for the owner of its lease. */
   Locks(
-      StateHash hash, Bounds bounds, Leases leases, QueueKeys queueKeys, MembershipRow membership) {
+      StateHash hash,
+      Bounds bounds,
+      Leases leases,
+      long queueCountBytes,
+      MembershipRow membership) {
     this.hash = hash;
     this.leases = leases;
-    this.queueKeys = queueKeys;
+    queueKeys = new QueueCounts(queueCountBytes, locks::containsKey);
     this.membership = membership;
     mostHandovers = bounds.handovers();
     bytes = new Shares(bounds.placeBytes());
@@ -155,6 +158,10 @@ public final class Locks {
     Place newest = lock.newestHolder();
     return new FenceState(
         fence.fence(), fence.kind(), newest.token(), newest.holder(), newest.sinceHlc(), false);
+  }
+
+  QueueCounts queueKeys() {
+    return queueKeys;
   }
 
   /** Whether a native lock and the etcd lock of its name exclude each other. */

@@ -13,6 +13,7 @@ import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.Store;
 import java.util.Collections;
 import java.util.Iterator;
@@ -31,18 +32,23 @@ public final class Ownership {
   private final Locks locks;
 
   public Ownership(
-      Store store, StateHash hash, Bounds bounds, Fences fences, MembershipRow membership) {
+      Store store,
+      StateHash hash,
+      Bounds bounds,
+      StateSizes sizes,
+      Fences fences,
+      MembershipRow membership) {
     this.fences = fences;
     leases = new Leases(hash, bounds.leases(), membership);
     leased = new LeasedKeys(store, hash, leases);
-    locks = new Locks(hash, bounds, leases, leased.queues(), membership);
+    locks = new Locks(hash, bounds, leases, sizes.queueCountBytes(), membership);
   }
 
   /** Reads all of them from the store. The fences must be loaded. */
   public void load(Store store) {
     leases.load(store);
-    leased.queues().load(store);
     locks.load(store);
+    locks.queueKeys().load(store);
     for (Place holder : locks.allHolders()) {
       FenceState state = fences.find(holder.lock());
       if (state == null) {

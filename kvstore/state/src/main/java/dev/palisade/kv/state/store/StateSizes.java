@@ -13,4 +13,9 @@ public record StateSizes(int versionCacheBytes, int valueCacheBytes, int pieceKe
 
   /** For a second state in a node, for which little heap is left. */
   public static final StateSizes SMALL = new StateSizes(2 << 20, 0, 10_000);
+
+  /** For the names of the etcd locks that have keys. */
+  public int queueCountBytes() {
+    return versionCacheBytes / 8;
+  }
 }

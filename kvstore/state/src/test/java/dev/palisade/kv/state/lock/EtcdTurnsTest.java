@@ -3,7 +3,9 @@ package dev.palisade.kv.state.lock;
 import static dev.palisade.kv.state.TestMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.TestMachine;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.LockShare;
@@ -13,11 +15,14 @@ import dev.palisade.kv.state.command.Outcome.LockedNatively;
 import dev.palisade.kv.state.command.Outcome.PutDone;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.raft.FeatureLevel;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The native lock {@code job}, and the etcd lock with the keys {@code job/LEASE}. */
 class EtcdTurnsTest {
@@ -221,6 +226,42 @@ class EtcdTurnsTest {
     assertThat(tokenOf(next)).isZero();
     revoke(ofEtcd);
     assertThat(tokenOf(next)).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void moreNamesThanFitInMemoryStillExcludeExactlyTheirNativeLocks(boolean restarts) {
+    StateSizes sizes = new StateSizes(16_000, 0, 100);
+    kv.machine = new KvStateMachine(kv.store, Bounds.STANDARD, sizes);
+    long holder = lease();
+    join(holder);
+    put("job/data", holder);
+    long crowd = lease();
+    kv.runTogether(
+        IntStream.range(0, 4_000)
+            .mapToObj(name -> bytes("other-" + name + "/" + Long.toHexString(crowd)))
+            .map(key -> new Command.Put(key, bytes(""), List.of(), false, crowd))
+            .toArray(Command[]::new));
+    if (restarts) {
+      kv.machine = new KvStateMachine(kv.store, Bounds.STANDARD, sizes);
+    }
+
+    assertThat(kv.machine.ownership().locks().queueKeys().bytes()).isLessThan(2_500);
+    assertThat(txn(new Step.TakeFence("other-7", "", lease()))).isInstanceOf(Outcome.Fenced.class);
+    assertThat(txn(new Step.TakeFence("free", "", lease()))).isInstanceOf(Outcome.TxnDone.class);
+    Acquired place = acquire();
+    assertThat(place.token()).isZero();
+    Command[] attempts =
+        IntStream.range(0, 100)
+            .mapToObj(
+                at -> new Command.Acquire("other-" + at, holder, "", LockShare.EXCLUSIVE, true))
+            .toArray(Command[]::new);
+    assertThat(kv.runTogether(attempts)).hasSize(100).hasOnlyElementsOfType(Outcome.Fenced.class);
+    assertThat(kv.machine.ownership().locks().queueKeys().bytes()).isLessThan(2_500);
+    kv.run(TestMachine.delete(keyOf(holder)));
+    assertThat(tokenOf(place)).isPositive();
+    revoke(crowd);
+    assertThat(txn(new Step.TakeFence("other-7", "", lease()))).isInstanceOf(Outcome.TxnDone.class);
   }
 
   @Test
