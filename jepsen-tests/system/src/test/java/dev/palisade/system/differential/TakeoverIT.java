@@ -193,6 +193,27 @@ class TakeoverIT {
     assertThat(etcdctl(learner.address(), "get", "palisade/fences/job")).isEmpty();
   }
 
+  @Test
+  void aMajorityOnARestoredFileOfEtcdRepeatsNoRevision() throws Exception {
+    Member first = plan(3);
+    Path file = folder.resolve("snapshot");
+    first.startEtcd();
+    first.awaitServing();
+    etcdctl(first.address(), "put", "key", "value");
+    etcdctl(first.address(), "snapshot", "save", file.toString());
+    killAll();
+
+    for (Member each : members.subList(0, 2)) {
+      each.restore(file, members);
+      each.startPalisade();
+    }
+    first.awaitServing();
+    etcdctl(first.address(), "put", "later", "value");
+
+    assertThat(modRevisionOf(first, "key")).isEqualTo(2);
+    assertThat(revisionOf(first)).isGreaterThan(1L << 40);
+  }
+
   private Member plan(int count) throws IOException {
     List<Integer> ports = FreePorts.choose(2 * count, new Random());
     for (int i = 0; i < count; i++) {

@@ -28,7 +28,7 @@ final class FeatureLevels {
   /** What all founders support; 0 if this node does not know. Any thread sets it. */
   private volatile int founding;
 
-  /** The level of a restored state, which every member has too. Any thread sets it. */
+  /** What the state demands of every member. Any thread sets it. */
   private volatile int inherited;
 
   /** The lowest level that a member has reported. */
@@ -63,8 +63,12 @@ final class FeatureLevels {
     founding = level;
   }
 
-  void stateHas(int level) {
-    inherited = level;
+  /**
+   * A state that is ahead of its configuration was restored. Its cluster is new, so it does not
+   * keep older rules for a member that has never started.
+   */
+  void stateHas(int level, Membership membership) {
+    inherited = level > membership.featureLevel() ? own : level;
   }
 
   /** What all members of the first configuration support, heard or not. */

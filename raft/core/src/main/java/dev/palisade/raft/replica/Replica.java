@@ -314,9 +314,9 @@ public final class Replica<R> {
     driver.levels().foundersSupport(level);
   }
 
-  /** The state follows the rules of this level. After a restore, all first members have it too. */
+  /** The state follows the rules of this level. Call it before the first turn. */
   public void stateHas(int level) {
-    driver.levels().stateHas(level);
+    driver.levels().stateHas(level, membership());
   }
 
   /** The feature level that the state must have before this node serves a call; 0 for any. */

@@ -54,7 +54,7 @@ final class Founders {
   /** Call it in each turn. What it finds stays true if a founder stops answering. */
   void noteWhetherAllHaveCome() {
     if (haveAllCome()) {
-      foundingLevel = answers.commonLevel();
+      foundingLevel = answers.commonLevel(answers.listed());
     }
   }
 
@@ -63,8 +63,12 @@ final class Founders {
     return foundingLevel > 0;
   }
 
+  /** Founders with data need only a majority, and keep no older rules for those that are away. */
   int foundingLevel() {
-    return foundingLevel;
+    return hasHeardAll() || !charter().hasData()
+        ? foundingLevel
+        : answers.commonLevel(
+            answers.listed().stream().filter(answers::hasAnsweredAsNode).toList());
   }
 
   /** A new token for the same members asks for a new cluster, once that peer's has stopped. */

@@ -94,7 +94,7 @@ public final class Newcomer {
     return mode.state();
   }
 
-  /** The feature level that all founders support; 0 unless this process has heard them all. */
+  /** The feature level at which the new cluster serves; 0 if this node cannot know it. */
   public int foundingLevel() {
     return mode.foundingLevel();
   }

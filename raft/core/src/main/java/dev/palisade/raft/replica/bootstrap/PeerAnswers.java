@@ -86,11 +86,15 @@ final class PeerAnswers {
     levels.put(peer, level);
   }
 
-  /** The highest feature level that this node and the listed peers support. */
-  int commonLevel() {
-    return listed.stream()
+  /** The highest feature level that this node and these peers support. */
+  int commonLevel(List<String> some) {
+    return some.stream()
         .mapToInt(peer -> levels.getOrDefault(peer, FeatureLevel.OLDEST))
         .reduce(FeatureLevel.newest(), Math::min);
+  }
+
+  boolean hasAnsweredAsNode(String peer) {
+    return senders.containsKey(peer);
   }
 
   /** The peer's earlier answer stays, and only the log learns of the failure. */

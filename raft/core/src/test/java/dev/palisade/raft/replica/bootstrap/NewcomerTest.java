@@ -101,6 +101,17 @@ class NewcomerTest {
   }
 
   @Test
+  void foundersWithDataKeepNoOlderRulesForOneThatIsAway() {
+    Newcomer node = founder(DATA);
+    decide(node, new Founding(DATA, N2), DOWN);
+    assertThat(node.foundingLevel()).isEqualTo(FeatureLevel.newest());
+
+    Answer older = from(2, new Founding(DATA, N2));
+    node.answered("m2:2380", new Answer(older.state(), older.sender(), 15));
+    assertThat(node.foundingLevel()).isEqualTo(15);
+  }
+
+  @Test
   void aReplacingFounderThatHasHeardAllEntersThoughOneHasDied() {
     Newcomer node = replacing(new Founding(EMPTY, N1));
     decide(node, new Founding(EMPTY, N2), new Founding(EMPTY, N3));
