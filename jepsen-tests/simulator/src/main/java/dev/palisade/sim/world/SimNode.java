@@ -3,6 +3,7 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -115,6 +116,11 @@ public final class SimNode {
   /** Whether its disk has a record that this node has run. */
   boolean knows(NodeId other) {
     return supervisor.roster().has(other);
+  }
+
+  /** Whether it has taken part in its cluster. The oldest program does so at once. */
+  boolean hasRun() {
+    return featureLevel() == FeatureLevel.OLDEST || knows(id());
   }
 
   /** Whether it had a log on a disk that was wiped. */

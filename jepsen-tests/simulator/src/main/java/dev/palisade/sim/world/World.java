@@ -253,9 +253,14 @@ public final class World {
         voters, voter -> node(voter).mayHold(id, oracles.logs().lastDurable(voter)));
   }
 
-  /** Whether the cluster would still have a majority of undamaged voters without this one. */
+  /**
+   * Whether the cluster would still have a majority of undamaged voters without this one. A founder
+   * that is still empty cannot replace one that has run, because it may be a wiped member itself.
+   */
   public boolean canLose(NodeId node) {
-    return configurations.isMajority(id -> !id.equals(node) && node(id).isSound());
+    boolean hasRun = node(node).hasRun();
+    return configurations.isMajority(
+        id -> !id.equals(node) && node(id).isSound() && (!hasRun || node(id).hasRun()));
   }
 
   /** The leader of the newest term that has one; null if there is none. */
