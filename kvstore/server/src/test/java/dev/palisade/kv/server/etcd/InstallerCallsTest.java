@@ -119,8 +119,12 @@ class InstallerCallsTest {
     cluster.found(a, List.of(a, b, c));
     cluster.found(b, List.of(a, b, c));
     cluster.found(c, List.of(a, b, c));
-    cluster.awaitPublished(a);
-    cluster.stop(c);
+    List.of(a, b, c).forEach(cluster::awaitPublished);
+    // A leader that has heard of c would count on it for another election timeout.
+    List.of(c, b, a).forEach(cluster::stop);
+    cluster.found(a, List.of(a, b, c));
+    cluster.found(b, List.of(a, b, c));
+    cluster.awaitLeader(a);
 
     assertThat(add(a, Machine.named("d"), false).getMembersList()).hasSize(4);
     assertThatThrownBy(() -> remove(a, b)).hasMessage("UNAVAILABLE: etcdserver: unhealthy cluster");

@@ -123,6 +123,11 @@ final class NamedCluster implements AutoCloseable {
     await("the name of " + machine, server(machine)::isPublished);
   }
 
+  void awaitLeader(Machine machine) {
+    var replica = server(machine).node().replica();
+    await("a leader for " + machine, () -> replica.status().leader() != null);
+  }
+
   /** Waits until the machine has a membership in which it votes. */
   void awaitVoter(Machine machine) {
     var replica = server(machine).node().replica();
