@@ -82,7 +82,7 @@ public final class Keyspace {
   public Keyspace(
       Store store, StateHash hash, RevisionLog log, StateSizes sizes, PieceWriter pieces) {
     this.pieces = pieces;
-    heads = new LatestVersionCache(sizes.versionCacheBytes());
+    heads = new LatestVersionCache(sizes.versionCacheBytes() - sizes.queueCountBytes());
     this.store = store;
     values = new ValueCache(sizes.valueCacheBytes());
     this.hash = hash;

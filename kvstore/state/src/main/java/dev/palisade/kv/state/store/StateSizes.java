@@ -14,7 +14,7 @@ public record StateSizes(int versionCacheBytes, int valueCacheBytes, int pieceKe
   /** For a second state in a node, for which little heap is left. */
   public static final StateSizes SMALL = new StateSizes(2 << 20, 0, 10_000);
 
-  /** For the names of the etcd locks that have keys. */
+  /** The part of the cache of versions that counts the keys of each etcd lock. */
   public int queueCountBytes() {
     return versionCacheBytes / 8;
   }
