@@ -122,12 +122,15 @@ class BootstrapTest {
     Future<ServerConfig> first = a.convert();
     b.convert().get();
     first.get();
-    assertThat(a.get().getHeader().getRevision()).isEqualTo(41);
+    long gap = a.get().getHeader().getRevision();
+    assertThat(gap).as("a majority leaves a gap after revision 41").isGreaterThan(1L << 40);
     a.put();
+    long written = a.get().getKvs(0).getCreateRevision();
+    assertThat(written).isGreaterThan(gap);
     assertThatThrownBy(c.start(false, a, b, c)::get)
         .hasMessageContaining("but this node with no data");
     c.convert().get();
-    assertThat(c.get().getKvs(0).getCreateRevision()).isEqualTo(42);
+    assertThat(c.get().getKvs(0).getCreateRevision()).isEqualTo(written);
 
     c.wipe();
     assertHasRun(c.convert());
