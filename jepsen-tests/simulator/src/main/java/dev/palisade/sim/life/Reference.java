@@ -73,6 +73,7 @@ final class Reference {
   /** The first replica has applied this entry. */
   void applied(Entry entry, Outcome outcome) {
     int sessions = machine.sessions().size();
+    boolean hasJumped = machine.ordinalOf(machine.revision()) < machine.revision();
     Outcome own = machine.apply(List.of(entry)).getFirst();
     List<Changed> changed = rows.takeChanged();
     if (entry.kind() != EntryKind.COMMAND) {
@@ -88,7 +89,7 @@ final class Reference {
     requireOwnRights(entry, request);
     int opened = machine.sessions().size() - sessions;
     if (outcome instanceof Outcome.Refused refusal) {
-      requireUnchanged(entry, refusal, changed, opened);
+      requireUnchanged(entry, refusal, changed, opened, hasJumped);
       if (refusal instanceof Outcome.NoRoom(var message)) {
         countLackOfRoom(request.command(), message);
       }
@@ -107,14 +108,18 @@ final class Reference {
     }
   }
 
-  /** A refusal may leave its answer in its session, and a note in the history of a fence. */
+  /**
+   * A refusal may leave its answer in its session, and a note in the history of a fence. A store's
+   * first gap precedes the request for a token, so it stays too.
+   */
   private static void requireUnchanged(
-      Entry entry, Outcome.Refused refusal, List<Changed> changed, int opened) {
+      Entry entry, Outcome.Refused refusal, List<Changed> changed, int opened, boolean hasJumped) {
     for (Changed row : changed) {
       boolean isAllowed =
           switch (row.table()) {
             case META -> true;
             case SESSIONS -> opened == 0;
+            case EPOCHS -> !hasJumped;
             case HISTORIES_OF_FENCES -> refusal instanceof Outcome.Fenced && !row.isDeleted();
             default -> false;
           };
