@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Detectors only observe: as long as no leader hands over and timeouts are fixed, a run is the same
- * with and without them.
+ * Detectors only observe: as long as no leader hands over, timeouts are fixed, and no gap waits for
+ * the majority's time, a run is the same with and without them.
  */
 class DetectorsChangeNothingTest {
   private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 1);
@@ -45,6 +45,7 @@ class DetectorsChangeNothingTest {
             .withDetectors(new DetectorSettings(8, 500, false));
     Pins pins = Pins.parse("max-election-timeout-millis=0," + detectors);
     World world = new World(seed, settings, ServerSettings.draw(seed, pins), null);
+    world.trustClocks();
     Plan plan = Plan.of(seed, Profile.NETWORK);
     world.membership().voters().forEach(voter -> world.node(voter).join());
     new SimClient(world, 1, 50_000_000, new OutcomeCounts()).start(2);

@@ -87,6 +87,9 @@ final class SimProcess implements ReplicaListener {
             node, this, node.hardware().openState(world.bounds()), wal.entryIds().lastIndex());
     edge = new ProcessEdge(node, this);
     replica = new Replica<>(parts(seed));
+    if (world.trustsClocks()) {
+      replica.clock().agree(replica.clock().wallMillis() - node.monotonicNanos() / 1_000_000);
+    }
     roster = new ProcessRoster(node, this, wal, seed);
     edge.serve(replica);
     monitor = world.server().runsDetectors() ? new ProcessMonitor(node, this, links()) : null;

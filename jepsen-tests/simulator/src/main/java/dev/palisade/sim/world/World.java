@@ -49,6 +49,7 @@ public final class World {
   private Bounds bounds = Bounds.STANDARD;
   private long clusterId = 7;
   private boolean pinsClients;
+  private boolean trustsClocks;
 
   /**
    * @param listener gets the trace as text; null for none
@@ -115,6 +116,15 @@ public final class World {
   /** The terms that had a leader, also before the cluster went back. */
   public int leaders() {
     return forgottenLeaders + oracles.elections().count();
+  }
+
+  /** Nodes that start from now on take their own time for the majority's until they know better. */
+  public void trustClocks() {
+    trustsClocks = true;
+  }
+
+  boolean trustsClocks() {
+    return trustsClocks;
   }
 
   /** Most clients that start from now on stay on one node, and ask for no redirects. */
