@@ -58,7 +58,7 @@ function List({ all, shown }) {
       h("tr", { key: fence.fence, "aria-selected": String(fence === shown) },
         h("td", null, h("a", { class: "name", href: address("fences", { name: fence.fence }) }, fence.fence)),
         h("td", null, holderOf(fence)),
-        h("td", { class: "number" }, count(fence.currentToken)),
+        h("td", { class: "number" }, String(fence.currentToken)),
         h("td", { class: "number" }, store.places.has(fence.fence)
           ? count(store.places.get(fence.fence).waiting) : "–"),
         h("td", { class: "number wide" }, isHeld(fence)
@@ -90,16 +90,16 @@ function Staircase({ fence }) {
         }),
         h("text", {
           x: `${Math.min(x(step.at), 70)}%`, y: y(i) - 6,
-        }, `${count(step.token)} ${step.holder}`));
+        }, `${step.token} ${step.holder}`));
     }),
     refused.map((each) => {
       const step = Math.max(0, steps.findIndex((known) => known.token === each.token));
       return h("svg", { x: `${x(each.at)}%`, y: y(step) - 4, overflow: "visible" },
         h("path", { d: "M-5 0l10 12m0-12l-10 12", stroke: "var(--bad)", "stroke-width": 2.5 }),
-        h("title", null, `token ${count(each.token)}, refused ${each.times} times`));
+        h("title", null, `token ${each.token}, refused ${each.times} times`));
     })),
     h("p", { class: "small muted" },
-      `Token ${count(steps.at(-1).token)} was granted at ${when(steps.at(-1).at)}. `,
+      `Token ${steps.at(-1).token} was granted at ${when(steps.at(-1).at)}. `,
       refused.length > 0
         ? h("span", { class: "bad" }, `Refused writes (crosses): ${count(refused.reduce((sum, each) => sum + each.times, 0))}.`)
         : "No write was refused."));

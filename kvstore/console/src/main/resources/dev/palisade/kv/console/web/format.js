@@ -3,6 +3,7 @@
 const WHOLE = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
+/** For amounts. A token or a revision stays as it is, because people search for it and copy it. */
 export const count = (value) => WHOLE.format(Number(value));
 
 export function rate(perSecond) {

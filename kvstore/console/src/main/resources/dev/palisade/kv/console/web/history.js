@@ -77,7 +77,7 @@ function Change({ name, change, isNewest, readableAt }) {
   return h("li", null,
     h("strong", null, action), " ", h("time", { title: clock(hlcMillis(hlc), true) }, when(hlcMillis(hlc))),
     h("span", { class: "evidence" },
-      number > 0 && `version ${count(number)}, `, `revision ${count(revision)}`,
+      number > 0 && `version ${count(number)}, `, `revision ${revision}`,
       number > 0 && `, ${count(valueBytes)} bytes`,
       lease !== "0" && `, lease ${lease} (${hexadecimal(BigInt(lease))})`),
     diff.lines.length > 0 && h("div", { class: "value mono diff", tabindex: 0 },

@@ -117,7 +117,7 @@ export class Keys extends Component {
     return h("div", { class: "columns" },
       h(Panel, {
         title: "Keys", id: "keys",
-        aside: answer && h("span", { class: "small muted" }, `at revision ${count(answer.revision)}`),
+        aside: answer && h("span", { class: "small muted" }, `at revision ${answer.revision}`),
       },
       h("div", { class: "form" },
         h("label", null, "Begin with", this.input("prefix", "keys-begin", readable(prefix), "all keys")),
@@ -174,7 +174,7 @@ export class Keys extends Component {
         href: link({ key: isChosen && narrow.matches ? "" : bytes(kv.key) }),
       }, shortened(text(kv.key)))),
       h("td", { class: "mono cut" }, shortened(text(kv.value))),
-      h("td", { class: "number" }, count(kv.modRevision)),
+      h("td", { class: "number" }, String(kv.modRevision)),
       h("td", { class: "number wide" }, count(kv.version)),
       h("td", { class: "number wide" }, when(hlcMillis(kv.hlc))));
   }

@@ -21,7 +21,7 @@ function Figures() {
     ["Writes", rate(perSecond("writes")), "/s"],
     ["Reads", rate(perSecond("reads")), "/s"],
     ["Slowest 1 % of writes", duration(quantile(times, 0.99)), ""],
-    ["Revision", leader() ? count(leader().status.revision) : "–", ""],
+    ["Revision", leader() ? String(leader().status.revision) : "–", ""],
   ];
   return h("dl", { class: "panel figures" }, figures.map(([name, value, unit]) =>
     h("div", null, h("dt", null, name), h("dd", null, value, h("small", null, unit)))));
