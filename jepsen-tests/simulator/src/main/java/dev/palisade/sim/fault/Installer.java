@@ -54,6 +54,9 @@ public final class Installer {
     }
     world.addresses(addresses);
     lateFounder = rng.chance(0.2) ? world.node(addresses.lastKey()) : null;
+    if (lateFounder != null) {
+      world.foundByMajority();
+    }
   }
 
   /** Starts the founders, and works until this time. */

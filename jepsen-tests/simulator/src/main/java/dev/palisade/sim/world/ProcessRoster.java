@@ -34,7 +34,7 @@ final class ProcessRoster {
     this.process = process;
     world = node.world();
     if (wal.hardState().term() == 0) {
-      world.oracles().applied().startedEmpty(node.featureLevel());
+      world.oracles().applied().startedEmpty(foundingLevel());
     }
     rng = Rng.of(seed, "roster");
     alarm = new Alarm(node, process, this::wake);
@@ -56,11 +56,15 @@ final class ProcessRoster {
   /** A real bootstrap records the founders' level in the folder that it installs. */
   private RosterFile openFile() throws IOException {
     RosterFile file = RosterFile.open(node.hardware().disk());
-    if (node.replacesLostMembers()
+    if ((node.replacesLostMembers() || world.isFoundedByMajority())
         && file.content().equals(new RosterFile.Content(Roster.EMPTY, null, 0))) {
-      file.write(new RosterFile.Content(Roster.EMPTY, null, node.featureLevel()));
+      file.write(new RosterFile.Content(Roster.EMPTY, null, foundingLevel()));
     }
     return file;
+  }
+
+  private int foundingLevel() {
+    return world.isFoundedByMajority() ? FeatureLevel.OLDEST : node.featureLevel();
   }
 
   long folder() {

@@ -50,6 +50,7 @@ public final class World {
   private long clusterId = 7;
   private boolean pinsClients;
   private boolean trustsClocks;
+  private boolean isFoundedByMajority;
 
   /**
    * @param listener gets the trace as text; null for none
@@ -116,6 +117,15 @@ public final class World {
   /** The terms that had a leader, also before the cluster went back. */
   public int leaders() {
     return forgottenLeaders + oracles.elections().count();
+  }
+
+  /** The founders begin as those of 0.5.0 did: with a majority, and at the oldest level. */
+  public void foundByMajority() {
+    isFoundedByMajority = true;
+  }
+
+  boolean isFoundedByMajority() {
+    return isFoundedByMajority;
   }
 
   /** Nodes that start from now on take their own time for the majority's until they know better. */
