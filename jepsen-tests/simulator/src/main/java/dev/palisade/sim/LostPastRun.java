@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  * wrong. Each time, all folders are copied, the cluster goes on, and then a majority returns to the
  * copies. One node may sit that history out, and keep its process: it is cut off, and perhaps
  * paused. The other nodes return to their copies later. In some runs, a new cluster has first
- * replaced one that lost all folders. Not thread-safe.
+ * replaced one that lost all folders.
+ *
+ * <p>In a <em>brief</em> run, the clocks are right, and the past is lost within a second. The
+ * leader that sat it out then still leads, and only the restart of a voter warns it. Not
+ * thread-safe.
  */
 final class LostPastRun {
   private static final long SECOND = 1_000_000_000L;
@@ -36,6 +40,8 @@ final class LostPastRun {
   /** Longer than two clocks differ. */
   private static final long DOWNTIME = 11 * SECOND;
 
+  private static final long BRIEF_DOWNTIME = SECOND / 5;
+
   private record Copy(SimNode node, FolderCopy folder) {}
 
   private final Scenario scenario;
@@ -43,6 +49,7 @@ final class LostPastRun {
   private final Settings settings;
   private final @Nullable Consumer<String> listener;
   private final TokensOfAllHistories tokens = new TokensOfAllHistories();
+  private final boolean isBrief;
   private World world;
 
   /** How long ago the first cluster began, when this world did. */
@@ -59,6 +66,7 @@ final class LostPastRun {
     Settings usual = Settings.ordinary(rng);
     int nodes = rng.pick(List.of(1, 3, 3, 3, 5));
     settings = usual.forDetection(nodes, 0, usual.detectors(), 1);
+    isBrief = Rng.of(scenario.seed(), "brief loss").chance(0.2);
     this.listener = listener;
     world = new World(scenario.seed(), settings, scenario.settings(), listener);
   }
@@ -91,7 +99,9 @@ final class LostPastRun {
       long sharedIndex = world.oracles().applied().lastIndex();
       List<Copy> copies = copyFolders();
       awaitToken();
-      disturb();
+      if (!isBrief) {
+        disturb();
+      }
       returnTo(copies, sharedIndex);
     }
     isRequesting = false;
@@ -146,9 +156,21 @@ final class LostPastRun {
       world.network().cut(node.id(), other.id());
       world.network().cut(other.id(), node.id());
     }
+    if (isBrief) {
+      throttle(node);
+    }
     pass(rng.between(SECOND / 20, SECOND / 5)); // The last messages arrive.
-    if (rng.chance(0.6)) {
+    if (!isBrief && rng.chance(0.6)) {
       node.stalls().pause(UNTIL_RESUMED);
+    }
+  }
+
+  /** Each pause is shorter than the election timeout, so a leader excuses its silent peers. */
+  private void throttle(SimNode node) {
+    if (node == absent) {
+      long pauseNanos = rng.between(SECOND / 5, SECOND / 4);
+      node.stalls().pause(pauseNanos);
+      world.scheduler().after(pauseNanos + SECOND / 1_000, () -> throttle(node));
     }
   }
 
@@ -163,9 +185,11 @@ final class LostPastRun {
     world.trace().note(copies.size() + " folders go back to entry " + sharedIndex);
     copies.forEach(copy -> copy.node().takeAway());
     copies.forEach(copy -> copy.node().putBack(copy.folder()));
-    pass(DOWNTIME);
+    pass(isBrief ? BRIEF_DOWNTIME : DOWNTIME);
     world.goBack(sharedIndex);
-    tokens.lost();
+    if (!isBrief) {
+      tokens.lost();
+    }
 
     List<SimNode> late = new ArrayList<>(copies.stream().map(Copy::node).toList());
     int first = world.nodes().size() / 2 + (absent == null ? 1 : 0);
@@ -178,6 +202,11 @@ final class LostPastRun {
       absent = null;
       node.stalls().end();
     }
+    if (isBrief) {
+      // Until the leader hears of the restart, its tokens are new, but lower than the lost ones.
+      pass(SECOND / 2);
+      tokens.lost();
+    }
     pass(rng.around(3 * SECOND));
     late.forEach(this::startWithWrongClock);
     awaitToken();
@@ -189,7 +218,7 @@ final class LostPastRun {
         rng.chance(0.5)
             ? rng.pick(List.of(-MAX_CLOCK_ERROR_MILLIS, 0L, MAX_CLOCK_ERROR_MILLIS))
             : rng.between(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS);
-    node.stepClock(clock.trueMillis() + earlierMillis + error - clock.wallMillis());
+    node.stepClock(clock.trueMillis() + earlierMillis + (isBrief ? 0 : error) - clock.wallMillis());
     node.join();
   }
 
