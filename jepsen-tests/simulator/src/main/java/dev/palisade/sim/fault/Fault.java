@@ -103,7 +103,7 @@ public record Fault(
     EXPIRE_SESSIONS(Family.OPERATION),
     /** A replica takes a snapshot, even if none is due. */
     TAKE_SNAPSHOT(Family.OPERATION),
-    /** A bit of a snapshot flips. */
+    /** A bit of a snapshot flips, or one of its files loses its end. */
     ROT_SNAPSHOT(Family.DISK),
     /** A process ends, and restarts with the newest program. */
     UPGRADE(Family.OPERATION),

@@ -186,7 +186,7 @@ public final class Hardware {
 
   /** Flips a bit of the newest snapshot. */
   public boolean rotSnapshot() {
-    return happened(snapshots.rot(), "has a flipped bit in its snapshot");
+    return happened(snapshots.rot(), "has a damaged file in its snapshot");
   }
 
   /** Flips a bit of the durable log. */

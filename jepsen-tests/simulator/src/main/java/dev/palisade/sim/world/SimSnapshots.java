@@ -62,7 +62,8 @@ final class SimSnapshots implements SnapshotStore {
     wipe();
     other.kept.forEach(
         (index, each) -> {
-          List<byte[]> contents = each.contents.stream().map(byte[]::clone).toList();
+          List<byte[]> contents = new ArrayList<>(each.contents);
+          contents.replaceAll(byte[]::clone);
           kept.put(index, new Kept(each.snapshot, each.parts, contents));
         });
     remembered = other.remembered;
@@ -85,13 +86,21 @@ final class SimSnapshots implements SnapshotStore {
     kept.values().removeIf(each -> each.snapshot.reference().equals(reference));
   }
 
-  /** Flips a bit of the newest snapshot; false if there is none. */
+  /** Flips a bit in a file of the newest snapshot, or cuts that file; false if there is none. */
   boolean rot() {
     if (kept.isEmpty()) {
       return false;
     }
-    byte[] content = rng.pick(kept.lastEntry().getValue().contents);
-    content[rng.below(content.length)] ^= (byte) (1 << rng.below(8));
+    List<byte[]> files = kept.lastEntry().getValue().contents;
+    int file = rng.below(files.size());
+    byte[] content = files.get(file);
+    int at = rng.below(content.length);
+    int bit = rng.below(8);
+    if (bit % 2 == 0 && at > 0) {
+      files.set(file, Arrays.copyOf(content, at));
+    } else {
+      content[at] ^= (byte) (1 << bit);
+    }
     return true;
   }
 
