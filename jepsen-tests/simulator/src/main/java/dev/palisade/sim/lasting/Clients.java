@@ -23,6 +23,7 @@ public final class Clients {
   private final Tenure tenure;
   private final Deadlines deadlines;
   private final EtcdCalls calls;
+  private final int smallClients;
   private boolean isOver;
 
   /**
@@ -40,14 +41,17 @@ public final class Clients {
     tenure = new Tenure(world, majority, bounds, conditions);
     deadlines = new Deadlines(world.scheduler(), tenure);
     calls = new EtcdCalls(world, tenure, deadlines, rng, served);
+    // A read in a large cluster needs a round of heartbeats. On long links, such rounds overlap.
+    smallClients = conditions.nodes() > 3 && conditions.roundTripNanos() > 0 ? 4 : 1;
   }
 
   /** Returns when each client has been served. Every wait has a deadline that an oracle checks. */
   public void run() {
     world.trace().remark(bounds::toString);
     look();
-    SmallCalls small = new SmallCalls(this);
-    small.begin();
+    for (int i = 0; i < smallClients; i++) {
+      new SmallCalls(this).begin();
+    }
     runUntil(tenure::isSettled);
     // A new leader does not hand over for a minute.
     long leastSeconds = bounds.load().isNone() && rng.chance(0.1) ? 80 : 5;

@@ -101,13 +101,18 @@ final class HeavyCalls {
       return;
     }
     int next = first + load.foldersAtOnce();
-    clients.call(
-        KVGrpc.getDeleteRangeMethod(),
-        DeleteRangeRequest.newBuilder()
-            .setKey(Messages.bytes(folder(FILES, first)))
-            .setRangeEnd(Messages.bytes(folder(FILES, next)))
-            .build(),
-        _ -> deleteFrom(next));
+    clients
+        .calls()
+        .within(
+            Oracle.CALL_ANSWERED,
+            clients.bounds().deletionNanos(),
+            KVGrpc.getDeleteRangeMethod(),
+            DeleteRangeRequest.newBuilder()
+                .setKey(Messages.bytes(folder(FILES, first)))
+                .setRangeEnd(Messages.bytes(folder(FILES, next)))
+                .build(),
+            _ -> deleteFrom(next),
+            _ -> false);
   }
 
   /** Only a physical compaction may keep its caller until the versions are gone. */

@@ -12,9 +12,15 @@ import dev.palisade.sim.world.World;
  * @param tripNanos a round trip with the turns at both ends
  * @param waitsNanos what an exchange may wait for beside them: timers, pauses and lost messages
  * @param timeoutNanos the longest base of the election timeout
+ * @param isAlone whether the leader has no follower
  */
 record ProgressBounds(
-    long syncNanos, long tripNanos, long waitsNanos, long timeoutNanos, HeavyLoad load) {
+    long syncNanos,
+    long tripNanos,
+    long waitsNanos,
+    long timeoutNanos,
+    boolean isAlone,
+    HeavyLoad load) {
 
   /** A tick of the edge, a heartbeat, and a full link in each direction. */
   private static final long TIMERS_NANOS = 500 * Conditions.MILLI;
@@ -43,7 +49,12 @@ record ProgressBounds(
     long pauses = conditions.isStarved() ? conditions.nodes() * Hardship.COLLECTION_NANOS : 0;
     long repeats = conditions.loss() > 0 ? REPEATS * (trip + TIMERS_NANOS) : 0;
     return new ProgressBounds(
-        sync + turn, trip, TIMERS_NANOS + pauses + repeats, timeout, conditions.load());
+        sync + turn,
+        trip,
+        TIMERS_NANOS + pauses + repeats,
+        timeout,
+        conditions.nodes() == 1,
+        conditions.load());
   }
 
   /** A ballot takes a timeout, a pre-vote and a vote, which the candidate and the voter sync. */
@@ -63,6 +74,11 @@ record ProgressBounds(
    */
   long callNanos() {
     return 4 * tripNanos + 4 * syncNanos + 2 * load.entriesNanos() + waitsNanos;
+  }
+
+  /** A deletion is one entry, however wide. Without a follower, it has only the leader's syncs. */
+  long deletionNanos() {
+    return callNanos() - (isAlone ? 2 * syncNanos : 0);
   }
 
   /** A renewal waits for steps of work, but neither for whole entries nor for a sync. */
