@@ -65,6 +65,14 @@ final class FoundingOracle {
     clusterId = identity.clusterId();
   }
 
+  /** Without a level, a restored majority would serve by its data's old rules, and leave no gap. */
+  void restored(MemberAddress address, int foundingLevel) {
+    require(
+        Oracle.FOUNDING,
+        foundingLevel > 0,
+        address.peer() + " starts on restored data, and knows no feature level for its cluster");
+  }
+
   void runs(NodeId node) {
     haveRun.add(node);
   }

@@ -183,6 +183,9 @@ final class Host {
       case Decision.Start(var found) -> {
         note("is " + found.self() + " of cluster " + found.clusterId());
         trial.oracle.decided(address, flags == null ? null : flags.charter(), found);
+        if (flags != null && flags.charter().hasData()) {
+          trial.oracle.restored(address, deciding.foundingLevel());
+        }
         if (!crashes(0.3)) {
           identity = found;
           restart();
