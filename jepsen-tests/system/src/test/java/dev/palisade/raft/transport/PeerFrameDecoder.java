@@ -77,7 +77,7 @@ public final class PeerFrameDecoder implements Decoder {
     return Stream.of(
             RosterCodec.encode(new RosterMessage.Question()),
             RosterCodec.encode(
-                new RosterMessage.Known(9, membership.voters(), roster, 16, 16, true)),
+                new RosterMessage.Known(9, membership.voters(), roster, 16, 16, roster)),
             MessageCodec.encode(new Message.PreVote(4, last), none),
             MessageCodec.encode(new Message.Vote(4, last, true), none),
             MessageCodec.encode(new Message.Append(4, last, entries.ids(), 6), entries),

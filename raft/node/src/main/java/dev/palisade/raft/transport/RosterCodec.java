@@ -31,15 +31,11 @@ final class RosterCodec {
               var roster,
               var supported,
               var founding,
-              var isCofounder) -> {
+              var cofounders) -> {
         KnownNodes.Builder known = frame.getKnownNodesBuilder().setAskedBy(askedBy);
-        known.setSupportedLevel(supported).setFoundingLevel(founding).setCofounder(isCofounder);
+        known.setSupportedLevel(supported).setFoundingLevel(founding);
         voters.forEach(voter -> known.addVoters(voter.value()));
-        roster
-            .folders()
-            .forEach(
-                (node, folder) ->
-                    known.addRecordsBuilder().setNode(node.value()).setFolder(folder));
+        known.addAllRecords(records(roster)).addAllCofounders(records(cofounders));
       }
     }
     return frame.build();
@@ -60,17 +56,32 @@ final class RosterCodec {
           "%d voters exceed %d".formatted(known.getVotersCount(), Membership.MOST_MEMBERS));
     }
     List<NodeId> voters = known.getVotersList().stream().distinct().map(NodeId::new).toList();
-    TreeMap<NodeId, Long> folders = new TreeMap<>();
-    for (RosterRecord each : known.getRecordsList()) {
-      folders.put(new NodeId(each.getNode()), each.getFolder());
-    }
     return new RosterMessage.Known(
         known.getAskedBy(),
         voters,
-        new Roster(folders),
+        roster(known.getRecordsList()),
         supportedLevel(known.getSupportedLevel()),
         level(known.getFoundingLevel()),
-        known.getCofounder());
+        roster(known.getCofoundersList()));
+  }
+
+  private static List<RosterRecord> records(Roster roster) {
+    return roster.folders().entrySet().stream()
+        .map(
+            each ->
+                RosterRecord.newBuilder()
+                    .setNode(each.getKey().value())
+                    .setFolder(each.getValue())
+                    .build())
+        .toList();
+  }
+
+  private static Roster roster(List<RosterRecord> records) {
+    TreeMap<NodeId, Long> folders = new TreeMap<>();
+    for (RosterRecord each : records) {
+      folders.put(new NodeId(each.getNode()), each.getFolder());
+    }
+    return new Roster(folders);
   }
 
   /** The level of a founder's program, from the field of its answer. 0.5.0 has no such field. */

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>F1: every founder answers, and the empty ones cannot outvote a log that is older than its
  *       roster, such as a restored one.
- *   <li>F2: a peer has founded the cluster by F1, with an answer of this very folder. So the others
- *       go on if a founder dies between two answers.
+ *   <li>F2: a peer has founded the cluster by F1, with an answer of this very folder. Whoever
+ *       begins so tells the other folders too. So they go on if a founder dies between two answers.
  *   <li>F3: the peers that answer and have run are a majority without this node.
  * </ul>
  *
@@ -59,7 +59,10 @@ final class FirstStart {
   private final TreeSet<NodeId> peers = new TreeSet<>();
   private final TreeMap<NodeId, Answer> answers = new TreeMap<>();
   private int foundingLevel;
-  private boolean isCofounder;
+
+  /** As a peer has told them; this node is among them, or there are none. */
+  private Roster cofounders = Roster.EMPTY;
+
   private @Nullable Long enoughSinceNanos;
 
   /**
@@ -97,7 +100,9 @@ final class FirstStart {
     Roster roster = known.roster();
     put(peer, new Answer(folder, roster.has(peer), voters, known.supportedLevel(), nowNanos));
     foundingLevel = Math.max(foundingLevel, known.foundingLevel());
-    isCofounder |= known.isCofounder();
+    if (known.cofounders().has(self)) {
+      cofounders = known.cofounders();
+    }
     for (NodeId voter : voters) {
       expect(voter);
       // Such a voter cannot answer, and as a follower it sends this node nothing.
@@ -123,7 +128,7 @@ final class FirstStart {
   /** Whether this node may begin. Ask after each turn: the wait starts with enough answers. */
   boolean mayBegin(long nowNanos) {
     answers.values().removeIf(answer -> nowNanos - answer.atNanos() > MAX_ANSWER_AGE_NANOS);
-    if (isCofounder) {
+    if (cofounders.has(self)) {
       return true; // F2.
     }
     boolean isEnough =
@@ -148,18 +153,19 @@ final class FirstStart {
     return answers.values().stream().mapToInt(Answer::level).reduce(ownLevel, Math::min);
   }
 
-  /** The folders with which this node founds its cluster; none if it enters one. */
-  Map<NodeId, Long> cofounders() {
-    TreeMap<NodeId, Long> folders = new TreeMap<>();
-    if (foundsCluster()) {
-      answers.forEach((peer, answer) -> folders.put(peer, answer.folder()));
+  /** The folders with which the cluster is founded; none if this node enters it later. */
+  Roster cofounders() {
+    if (!foundsCluster()) {
+      return cofounders;
     }
-    return folders;
+    TreeMap<NodeId, Long> folders = new TreeMap<>();
+    answers.forEach((peer, answer) -> folders.put(peer, answer.folder()));
+    return new Roster(folders);
   }
 
   /** Why this node cannot begin, and what to do; null if it only needs a moment. */
   @Nullable String obstacle() {
-    if (isCofounder || enoughSinceNanos != null) {
+    if (cofounders.has(self) || enoughSinceNanos != null) {
       return null;
     }
     if (outvotedPeer() instanceof NodeId peer) {

@@ -13,8 +13,6 @@ import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.BiConsumer;
@@ -93,8 +91,8 @@ public final class RosterKeeper {
   /** See {@link RosterFile.Content#foundingLevel}. */
   private int foundingLevel;
 
-  /** The folders with which this process has founded the cluster. */
-  private Map<NodeId, Long> cofounders = new TreeMap<>();
+  /** The folders with which the cluster was founded, if this process took part in that. */
+  private Roster cofounders = Roster.EMPTY;
 
   private volatile @Nullable String obstacle;
   private volatile Roster durable;
@@ -282,8 +280,9 @@ public final class RosterKeeper {
   }
 
   private void asked(NodeId from, long senderFolder) {
-    boolean isCofounder = cofounders.get(from) instanceof Long founded && founded == senderFolder;
-    ports.send().accept(from, known(senderFolder, isCofounder));
+    boolean isCofounder =
+        cofounders.folders().get(from) instanceof Long founded && founded == senderFolder;
+    ports.send().accept(from, known(senderFolder, isCofounder ? cofounders : Roster.EMPTY));
   }
 
   private void told(NodeId from, long senderFolder, RosterMessage.Known known) {
@@ -372,7 +371,7 @@ public final class RosterKeeper {
       nextSendNanos = nowNanos + ASK_EVERY_NANOS;
       return;
     }
-    RosterMessage known = known(Roster.UNKNOWN_FOLDER, false);
+    RosterMessage known = known(Roster.UNKNOWN_FOLDER, Roster.EMPTY);
     for (NodeId member : ports.membership().get().members()) {
       if (!member.equals(self)) {
         ports.send().accept(member, known);
@@ -381,9 +380,8 @@ public final class RosterKeeper {
     nextSendNanos = nowNanos + TELL_EVERY_NANOS;
   }
 
-  private RosterMessage.Known known(long askedBy, boolean isCofounder) {
+  private RosterMessage.Known known(long askedBy, Roster founded) {
     List<NodeId> voters = ports.membership().get().voters();
-    return new RosterMessage.Known(
-        askedBy, voters, roster, supportedLevel, foundingLevel, isCofounder);
+    return new RosterMessage.Known(askedBy, voters, roster, supportedLevel, foundingLevel, founded);
   }
 }

@@ -18,7 +18,8 @@ public sealed interface RosterMessage {
    * @param roster has the sender itself unless it is still asking
    * @param supportedLevel the highest feature level of the sender's program
    * @param foundingLevel the level that all founders support; 0 if the sender does not know it
-   * @param isCofounder whether the sender has founded the cluster with the folder that asked
+   * @param cofounders the folders with which the cluster was founded, if the one that asked is
+   *     among them; otherwise none
    */
   record Known(
       long askedBy,
@@ -26,7 +27,7 @@ public sealed interface RosterMessage {
       Roster roster,
       int supportedLevel,
       int foundingLevel,
-      boolean isCofounder)
+      Roster cofounders)
       implements RosterMessage {
     public Known {
       voters = List.copyOf(voters);

@@ -108,6 +108,24 @@ class RosterKeeperTest {
   }
 
   @Test
+  void twoGoOnIfTheOnlyFounderThatHeardAllDiesAfterItToldOne() throws IOException {
+    nodes.cut(1, 2);
+    nodes.cut(2, 1);
+    nodes.start(1, 2, 3);
+    nodes.runMillis(20);
+    nodes.cut(3, 1);
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).containsExactly(2, 3);
+
+    nodes.stop(3);
+    nodes.heal();
+    nodes.runMillis(LONG);
+
+    assertThat(nodes.takingPart()).containsExactly(1, 2);
+    assertThat(nodes.foundingLevel(1)).isEqualTo(FeatureLevel.newest());
+  }
+
+  @Test
   void aLateFounderEntersARunningMajorityAndNoMinority() throws IOException {
     foundWithoutTheThird();
     nodes.stop(1);
@@ -225,8 +243,9 @@ class RosterKeeperTest {
   void anAnswerToAnotherFolderDoesNotCount() throws IOException {
     nodes.start(2);
     long other = nodes.keeper(2).folder() + 4;
+    Roster founded = Roster.EMPTY.with(TWO, other, ofVoters(1, 2, 3));
     RosterMessage late =
-        new RosterMessage.Known(other, List.of(ONE, TWO, THREE), Roster.EMPTY, 16, 16, true);
+        new RosterMessage.Known(other, List.of(ONE, TWO, THREE), Roster.EMPTY, 16, 16, founded);
     nodes.keeper(2).received(ONE, 77, late);
     nodes.runMillis(LONG);
     assertThat(nodes.takingPart()).isEmpty();
@@ -279,7 +298,7 @@ class RosterKeeperTest {
   void neitherAMemberNorAStrangerCanStopAnEstablishedNode() throws IOException {
     run(1, 2, 3);
     Roster wrong = Roster.EMPTY.with(TWO, 99, ofVoters(2));
-    RosterMessage lie = new RosterMessage.Known(0, List.of(TWO), wrong, 16, 0, false);
+    RosterMessage lie = new RosterMessage.Known(0, List.of(TWO), wrong, 16, 0, Roster.EMPTY);
 
     nodes.keeper(2).received(ONE, nodes.keeper(1).folder(), lie);
     nodes.keeper(2).received(new NodeId(9), 9, lie);
