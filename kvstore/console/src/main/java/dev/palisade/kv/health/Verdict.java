@@ -2,6 +2,7 @@ package dev.palisade.kv.health;
 
 import dev.palisade.kv.health.ClusterStatus.Unanswered;
 import dev.palisade.proto.kv.Failure;
+import dev.palisade.proto.kv.HealthCheck;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.StatusResponse;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether all is well with a cluster, and what to do if not.
@@ -39,6 +41,10 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
   public static Verdict of(ClusterStatus cluster) {
     StatusResponse informed = cluster.bestInformed().orElse(null);
     if (informed == null || informed.getLeader() == 0) {
+      // Such nodes send no beats, so what they observe of each other means nothing.
+      if (unformed(cluster) instanceof Finding waiting) {
+        return new Verdict(Level.BAD, waiting, List.of());
+      }
       return new Verdict(Level.BAD, withoutLeader(cluster), failures(cluster, _ -> true).toList());
     }
     Predicate<Failure> isSymptom = each -> each.getKind().equals("work") && lacksData(cluster);
@@ -54,6 +60,21 @@ public record Verdict(Level level, Finding headline, List<Finding> others) {
     return found.isEmpty()
         ? new Verdict(Level.GOOD, allIsWell(cluster, informed), List.of())
         : new Verdict(Level.WARN, found.getFirst(), found.stream().skip(1).toList());
+  }
+
+  /** Null unless every node that answers still waits for its first start. */
+  private static @Nullable Finding unformed(ClusterStatus cluster) {
+    List<String> reasons =
+        cluster.nodes().stream()
+            .flatMap(node -> node.getChecksList().stream())
+            .filter(check -> check.getName().equals("founding") && !check.getPassed())
+            .map(HealthCheck::getDetail)
+            .toList();
+    return reasons.size() < cluster.nodes().size()
+        ? null
+        : finding("The nodes have not formed a cluster yet", reasons.stream().distinct())
+            .findFirst()
+            .orElse(null);
   }
 
   private static Finding withoutLeader(ClusterStatus cluster) {

@@ -114,6 +114,29 @@ class VerdictTest {
   }
 
   @Test
+  void nodesThatWaitForAFounderNameItAndBlameNoNetwork() {
+    one.setRole("follower");
+    for (StatusResponse.Builder node : List.of(one, two)) {
+      node.clearLeader().addChecksBuilder().setName("founding").setDetail("waiting for n3");
+      node.getObservedBuilder()
+          .addFailuresBuilder()
+          .setKind("network")
+          .setNode(node.getNode())
+          .setSentence("it has a bad network: look");
+    }
+    three.clearLeader();
+
+    assertThat(Verdict.of(answering(one, two)))
+        .isEqualTo(
+            new Verdict(
+                Level.BAD,
+                new Finding("The nodes have not formed a cluster yet", "Waiting for node 3."),
+                List.of()));
+    assertThat(Verdict.of(answering(one, two, three)).headline().title())
+        .isEqualTo("Electing a leader");
+  }
+
+  @Test
   void withoutALeaderItSaysWhetherAMajorityRuns() {
     two.clearLeader();
     three.clearLeader();
