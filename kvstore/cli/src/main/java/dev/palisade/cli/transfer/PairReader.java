@@ -68,7 +68,7 @@ final class PairReader {
   private long pairs;
   private boolean isBlank = true;
 
-  /** How many exports have shown their first line, but not their last. Lines may be reordered. */
+  /** The first lines of exports, less their last lines. Lines may be reordered. */
   private long unfinishedExports;
 
   private PairReader(
@@ -135,10 +135,11 @@ final class PairReader {
         }
       }
       filtered.flush();
-      if (unfinishedExports > 0) {
+      if (unfinishedExports != 0) {
         throw new PairFields(source, line, pairs, Map.of())
             .bad(
-                "the export is cut off, because its last line is missing; copy or export it again, or if a filter drops that key on purpose, add jq's del(.export) to it");
+                "the export is cut off, because its %s line is missing; copy or export it again, or if a filter drops that key on purpose, add jq's del(.export) to it"
+                    .formatted(unfinishedExports > 0 ? "last" : "first"));
       }
     } catch (JacksonException e) {
       if (!parser.streamReadContext().inObject()) {

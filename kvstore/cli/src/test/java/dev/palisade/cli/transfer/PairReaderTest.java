@@ -103,6 +103,12 @@ class PairReaderTest {
   }
 
   @Test
+  void anExportWithoutItsBeginningIsRefused() {
+    assertThatThrownBy(() -> read(bytes(MIDDLE + LAST)))
+        .hasMessageContaining("its first line is missing");
+  }
+
+  @Test
   void exportsMayBeJoinedAndSortedButEachNeedsItsLastLine() throws IOException {
     assertThat(read(bytes(FIRST + LAST + EMPTY + FIRST + MIDDLE + LAST))).hasSize(5);
     assertThat(read(bytes(LAST + MIDDLE + FIRST))).hasSize(3);
