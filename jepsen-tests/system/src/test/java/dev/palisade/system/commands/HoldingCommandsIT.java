@@ -39,6 +39,20 @@ class HoldingCommandsIT {
   }
 
   @Test
+  void anEtcdLockOutlastsAForcedGrantAndEndsWithItsLease() {
+    String lease = ok("lease", "grant", "1h").out().strip();
+    ok("put", "mixed/" + Long.toHexString(Long.parseLong(lease)), "", "--lease", lease);
+
+    String token = ok("fence", "grant", "mixed", "--force").out().strip();
+    ok("fence", "release", "mixed:" + token);
+    assertThat(run("lock", "mixed", "--no-wait", "--", "true").err())
+        .contains("fence 'mixed' is not free; it is held by a client of etcd");
+
+    ok("lease", "revoke", lease);
+    ok("lock", "mixed", "--no-wait", "--", "true");
+  }
+
+  @Test
   void aKeyGoesWithItsLease() {
     String lease = ok("lease", "grant", "1h").out().strip();
     ok("put", "nodes/a", "up", "--lease", lease);

@@ -147,7 +147,12 @@ public final class Failures {
       case STALE -> "fenced: " + token + " is stale; " + now + stop;
       case NEVER_MINTED -> "fenced: " + token + " was never minted; " + now + stop;
       case RELEASED -> "fenced: " + token + " was released" + stop;
-      case HELD -> "fenced: fence '" + state.fence() + "' is not free; " + now;
+      // The holder of etcd's lock of this name has no token of the fence.
+      case HELD ->
+          "fenced: fence '"
+              + state.fence()
+              + "' is not free; "
+              + (state.currentToken() == 0 ? "it is held by " + state.holder() : now);
       case NO_SUCH_FENCE -> "fenced: there is no fence '" + state.fence() + "'" + stop;
       case PARENT_ENDED ->
           "fenced: "
