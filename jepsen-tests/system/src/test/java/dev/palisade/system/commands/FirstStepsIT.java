@@ -9,6 +9,9 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.system.ProcessCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,6 +83,19 @@ class FirstStepsIT {
       assertHint(OTHER_API, "status", tls, "--endpoints=" + secure.etcdEndpoints().getFirst());
       assertHint("a peer port", "status", tls, "--endpoints=" + node.peerEndpoint());
       assertHint(NO_GRPC, "status", tls, "--endpoints=" + adminEndpoint(secure));
+    }
+  }
+
+  @Test
+  void aConsoleThatCannotBeAskedIsNotCalledAbsent() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String endpoint = "127.0.0.1:" + silent.getLocalPort();
+      assertThat(
+              Run.in(folder)
+                  .palisade("console", "--print", "--endpoints", endpoint, "--timeout", "1s")
+                  .err())
+          .contains(endpoint)
+          .doesNotContain("admin-listen");
     }
   }
 

@@ -33,9 +33,13 @@ public final class ConsoleAddress {
             () ->
                 new CommandFailed(
                     ExitCode.UNHEALTHY,
-                    NodeView.wrongPorts(views)
-                        .orElse(
-                            "no node with a console answers; nodes have one if admin-listen is set")));
+                    NodeView.wrongPorts(views).orElseGet(() -> whyNone(views))));
+  }
+
+  private static String whyNone(List<NodeView> views) {
+    return NodeView.statuses(views).findAny().isPresent()
+        ? "no node with a console answers; nodes have one if admin-listen is set"
+        : "no node answers: " + views.getFirst().endpoint() + ": " + views.getFirst().problem();
   }
 
   /** By default, a console listens on the loopback address of its node's machine. */

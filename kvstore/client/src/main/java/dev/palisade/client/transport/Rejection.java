@@ -45,7 +45,7 @@ public final class Rejection {
           && ALERT.matcher(String.valueOf(cause.getMessage())).find()) {
         return "the node refuses this client in the TLS handshake, and logs why ("
             + cause.getMessage()
-            + "); a peer port refuses every client";
+            + "); a peer port refuses every client, and a client port refuses a monitor";
       }
     }
     return null;
