@@ -198,7 +198,8 @@ final class Inspection {
 
   private void noticeAMissingBase() throws IOException {
     Report report = bases.isEmpty() ? Report.read(archive) : null;
-    Base known = report == null ? inventory.base() : report.base();
+    // The report may be older than the first base, if writing the next one has failed.
+    Base known = report == null || report.base().index() == 0 ? inventory.base() : report.base();
     if (known != null && known.index() > 0 && bases.ceiling(known) == null) {
       damage.found(known.name() + " is missing");
     }

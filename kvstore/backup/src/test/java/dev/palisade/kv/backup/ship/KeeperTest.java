@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.backup.archive.Base;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -155,6 +156,18 @@ class KeeperTest extends BackupRig {
 
     assertThat(target.requests.stream().takeWhile(each -> !each.startsWith("put bases/")))
         .noneMatch(each -> each.startsWith("get log/"));
+    assertRestores(leader);
+  }
+
+  @Test
+  void theLossOfTheFirstBaseIsToldEvenIfNoReportNamesItYet() throws IOException {
+    Scrub.Progress none = new Scrub.Progress(0, 0, 0, 0);
+    new Report(wallMillis(), Restorable.NOTHING, new Base(0, 0), 0, none, List.of()).write(target);
+    damage("lose", "bases/", leader);
+
+    write(35, leader);
+
+    assertSaid("the archive is damaged");
     assertRestores(leader);
   }
 
