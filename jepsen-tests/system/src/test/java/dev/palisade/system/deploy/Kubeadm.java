@@ -118,7 +118,10 @@ final class Kubeadm {
 
   void reset(Machine machine) throws Exception {
     String said = machine.run(KUBEADM + "reset phase remove-etcd-member").ok();
-    assertThat(said).doesNotContain("Failed", "Unable");
+    // The node may record its removal while kubeadm deletes its folder. Then kubeadm tries again.
+    String race = "Failed to delete contents of the etcd directory: .*directory not empty";
+    assertThat(said.replaceFirst(race, "")).doesNotContain("Failed", "Unable");
+    assertThat(machine.folder().resolve("var/lib/etcd")).isEmptyDirectory();
     store.forget(machine);
   }
 
