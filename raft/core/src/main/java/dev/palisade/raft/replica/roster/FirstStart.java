@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>F1: every founder answers, and the empty ones cannot outvote a log that is older than its
  *       roster, such as a restored one.
- *   <li>F2: a peer has founded the cluster by F1, with an answer of this very folder. Whoever
- *       begins so tells the other folders too. So they go on if a founder dies between two answers.
+ *   <li>F2: a peer has founded the cluster by F1, and counted this folder as empty. A node that
+ *       starts by F2 tells the other founders, so they can start even if that peer dies.
  *   <li>F3: the peers that answer and have run are a majority without this node.
  * </ul>
  *
