@@ -50,7 +50,6 @@
     <module>kvstore/server</module>
     <module>kvstore/client</module>
     <module>kvstore/client-micrometer</module>
-    <module>kvstore/client-relocation</module>
     <module>kvstore/client-standalone</module>
     <module>kvstore/bom</module>
     <module>kvstore/guards/jdbc</module>
@@ -66,7 +65,6 @@
     <module>jepsen-tests/commands</module>
     <module>jepsen-tests/system</module>
     <module>jepsen-tests/junit</module>
-    <module>kvstore/client-shaded</module>
     <module>kvstore/guards/boot</module>
     <module>kvstore/guards/examples</module>
     <module>jepsen-tests/compatibility</module>
@@ -305,13 +303,25 @@
         <artifactId>url-connection-client</artifactId>
         <version>${aws.version}</version>
       </dependency>
-      <!-- Streams JSON for import and export, and knows the line of an error. -->
+      <!-- Streams JSON for import, export and the checker, and knows the line of an error. -->
       <dependency>
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>3.2.3</version>
       </dependency>
-      <!-- Reads etcd's configuration file, which is YAML 1.1. -->
+      <!-- Finds the name that a user has misspelt. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>1.15.0</version>
+      </dependency>
+      <!-- Reads the byte order mark of a history. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
+      <!-- Reads etcd's configuration file, which is YAML 1.1, and decodes settings and secrets. -->
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>

@@ -156,19 +156,6 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
-      <artifactId>palisade-client-shaded</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.palisade</groupId>
       <artifactId>palisade-test</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -22,6 +22,11 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams-tck-flow</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-client</artifactId>
     </dependency>

@@ -84,7 +84,7 @@
         <targetPath>dev/palisade/sim/sources</targetPath>
         <includes>
           <include>dev/palisade/client/*.java</include>
-          <include>dev/palisade/client/engine/**</include>
+          <include>dev/palisade/client/internal/engine/**</include>
         </includes>
       </resource>
       <resource>

@@ -38,11 +38,6 @@
       </dependency>
       <dependency>
         <groupId>dev.palisade</groupId>
-        <artifactId>palisade-client-shaded</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.palisade</groupId>
         <artifactId>palisade-client-standalone</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -13,7 +13,7 @@
   <name>Palisade: Java client</name>
   <description>The Java client of Palisade, a replicated key-value store that enforces fencing tokens</description>
   <properties>
-    <pit.tests>dev.palisade.client.engine.*Test,dev.palisade.client.SessionsTest</pit.tests>
+    <pit.tests>dev.palisade.client.internal.engine.*Test,dev.palisade.client.SessionsTest</pit.tests>
     <module.name>dev.palisade.client</module.name>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
@@ -21,6 +21,10 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>

@@ -46,7 +46,7 @@ final class EtcdRun {
     if (!isMaintained) {
       workload.history().useModel();
     } else if (rng.chance(0.4)) {
-      world.nodes().forEach(node -> node.install(FeatureLevel.ANY_NODE));
+      world.nodes().forEach(node -> node.install(FeatureLevel.BASELINE));
     }
     faults = new FaultInjector(world, plan, (_, _) -> {});
     phases = new Phases(world);
@@ -61,8 +61,8 @@ final class EtcdRun {
   private void live() {
     world.nodes().forEach(SimNode::join);
     phases.await(
-        "a level with etcd's API",
-        () -> world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE);
+        "the level at which it serves",
+        () -> world.oracles().applied().featureLevel() >= FeatureLevel.BASELINE);
     Administrator administrator = new Administrator(workload);
     administrator.setUp(isMaintained);
     phases.await("the administrator sets the cluster up", administrator::hasSetUp);

@@ -2,6 +2,7 @@ package dev.palisade.fuzz;
 
 import com.sun.management.ThreadMXBean;
 import dev.palisade.checker.format.HistoryFormat;
+import dev.palisade.internal.tls.CertificateDecoder;
 import dev.palisade.kv.backup.file.BackupDecoder;
 import dev.palisade.kv.edge.wire.OperationDecoder;
 import dev.palisade.kv.etcd.gateway.HttpDecoder;
@@ -18,7 +19,6 @@ import dev.palisade.raft.transport.BeatDecoder;
 import dev.palisade.raft.transport.DescriptionDecoder;
 import dev.palisade.raft.transport.PeerFrameDecoder;
 import dev.palisade.raft.transport.SnapshotFrameDecoder;
-import dev.palisade.tls.CertificateDecoder;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;

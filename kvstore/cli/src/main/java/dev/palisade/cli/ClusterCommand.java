@@ -20,7 +20,7 @@ import dev.palisade.client.MembershipChange;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
-import dev.palisade.processes.ProcessIdentity.Life;
+import dev.palisade.internal.processes.ProcessIdentity.Life;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package dev.palisade.cli;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
@@ -10,7 +11,6 @@ import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
-import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;

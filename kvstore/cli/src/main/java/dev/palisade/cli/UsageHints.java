@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -172,31 +173,10 @@ final class UsageHints {
   /** Allows one slip for every three letters, and two at most. */
   private static Optional<String> nearest(String word, Stream<String> names) {
     int mostSlips = Math.min(2, word.replace("-", "").length() / 3);
+    DamerauLevenshteinDistance slips = new DamerauLevenshteinDistance();
     return names
         .filter(name -> Math.abs(name.length() - word.length()) <= mostSlips)
-        .filter(name -> slips(word, name) <= mostSlips)
-        .min(Comparator.comparingInt(name -> slips(word, name)));
-  }
-
-  /** How many letters are missing, extra, wrong, or swapped with their neighbour. */
-  private static int slips(String a, String b) {
-    int[][] ofPrefixes = new int[a.length() + 1][b.length() + 1];
-    for (int i = 0; i <= a.length(); i++) {
-      for (int j = 0; j <= b.length(); j++) {
-        int least = i + j;
-        if (i > 0 && j > 0) {
-          int replaced = ofPrefixes[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-          least = Math.min(replaced, 1 + Math.min(ofPrefixes[i - 1][j], ofPrefixes[i][j - 1]));
-        }
-        if (i > 1
-            && j > 1
-            && a.charAt(i - 1) == b.charAt(j - 2)
-            && a.charAt(i - 2) == b.charAt(j - 1)) {
-          least = Math.min(least, 1 + ofPrefixes[i - 2][j - 2]);
-        }
-        ofPrefixes[i][j] = least;
-      }
-    }
-    return ofPrefixes[a.length()][b.length()];
+        .filter(name -> slips.apply(word, name) <= mostSlips)
+        .min(Comparator.comparingInt(name -> slips.apply(word, name)));
   }
 }

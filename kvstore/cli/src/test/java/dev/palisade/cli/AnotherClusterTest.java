@@ -131,30 +131,10 @@ class AnotherClusterTest {
 
   @Test
   @Tag("long")
-  void aViewLeavesItsClusterForOneThatHasNoIdentityYet() throws IOException {
-    node.replaceByOneWithoutIdentity();
+  void aViewThatCannotListItsNewClusterWaits() throws IOException {
     holdUpListings();
-    node.replaceBy("first");
-    long early = client.put("config/host", "former").revision();
+    node.replaceBy("second");
     try (View view = viewAtAHighRevision()) {
-      node.replaceByOneWithoutIdentity();
-      long written = client.put("config/host", "new").revision();
-      assertThat(client.cluster()).isZero();
-
-      assertThat(view.isInTouch()).isFalse();
-      assertWaitsForANewListing(view, written);
-      assertThatThrownBy(() -> view.awaitRevision(early))
-          .isInstanceOf(ClusterChangedException.class);
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void aViewLeavesAClusterThatNeverHadAnIdentity() throws IOException {
-    holdUpListings();
-    node.replaceByOneWithoutIdentity();
-    try (View view = viewAtAHighRevision()) {
-      assertThat(client.cluster()).isZero();
       node.replaceBy("first");
       client.put("config/host", "new");
 

@@ -3,7 +3,7 @@ package dev.palisade.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.tls.Tls;
+import dev.palisade.internal.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

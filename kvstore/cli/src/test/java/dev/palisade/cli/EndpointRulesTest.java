@@ -2,7 +2,7 @@ package dev.palisade.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.client.engine.HostAndPort;
+import dev.palisade.client.internal.engine.HostAndPort;
 import dev.palisade.raft.Endpoint;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -10,9 +10,6 @@ import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.PalisadeServer;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.service.NodeStorage;
-import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.log.RosterFile;
-import dev.palisade.raft.runtime.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class ReplaceableNode {
   static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final List<Integer> ports = FreePorts.choose(6, ThreadLocalRandom.current());
+  private final List<Integer> ports = FreePorts.choose(2, ThreadLocalRandom.current());
   final String endpoint = "127.0.0.1:" + ports.get(1);
   private final String members = "1=127.0.0.1:" + ports.get(0) + "," + endpoint;
   private final Path folder;
@@ -71,7 +68,7 @@ final class ReplaceableNode {
   /** Stops the node, starts one on this data folder, and waits until it has an identity. */
   private void replaceBy(String name, int clusterId) throws IOException {
     stop();
-    start(name, clusterId, 1, members);
+    start(name, clusterId);
     try (PalisadeClient probe = newClient()) {
       await()
           .atMost(PATIENCE)
@@ -79,35 +76,18 @@ final class ReplaceableNode {
     }
   }
 
-  /** A cluster that an older release has founded with two of three nodes has no identity yet. */
-  void replaceByOneWithoutIdentity() throws IOException {
-    stop();
-    String three =
-        "%s;2=127.0.0.1:%d,127.0.0.1:%d;3=127.0.0.1:%d,127.0.0.1:%d"
-            .formatted(members, ports.get(2), ports.get(3), ports.get(4), ports.get(5));
-    for (int id = 1; id <= 2; id++) {
-      Path log = folder.resolve("founder-" + id).resolve("log");
-      if (!Files.exists(log)) {
-        try (FileDisk disk = FileDisk.open(log)) {
-          RosterFile.prepare(disk, FeatureLevel.OLDEST);
-        }
-      }
-      start("founder-" + id, 7, id, three);
-    }
-  }
-
-  private void start(String name, int clusterId, int id, String founders) throws IOException {
+  private void start(String name, int clusterId) throws IOException {
     Path data = Files.createDirectories(folder.resolve(name));
     Map<String, String> flags =
         Map.of(
             "node-id",
-            Integer.toString(id),
+            "1",
             "cluster-id",
             Integer.toString(clusterId),
             "data",
             data.toString(),
             "members",
-            founders,
+            members,
             "canary-seconds",
             "0", // Both clusters must give the same numbers.
             "compare-states-seconds",

@@ -69,8 +69,7 @@ public final class AcquireOptions {
    *
    * <p>If the store does not answer, the attempt fails after this time too, but not before 2 s, so
    * that it survives a change of leader. Zero stands for the timeout of the client then. Without a
-   * limit, the attempt outlasts every outage, unless the system property {@code
-   * palisade.locks.fail-in-outage} is true.
+   * limit, the attempt outlasts every outage.
    */
   public AcquireOptions wait(Duration wait) {
     if (wait.isNegative()) {

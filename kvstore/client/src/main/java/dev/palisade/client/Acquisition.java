@@ -1,7 +1,7 @@
 package dev.palisade.client;
 
 import dev.palisade.client.LockKind.Place;
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the attempt fails, ending the lease leaves nothing behind. A1: the lease is renewed from before
  * the wait. A2: when the attempt ends without a handle, the lease is ended. A3: a waiter holds
  * nothing, so when it loses its lease or its place, it ends that lease and queues with a new one,
- * for as long as its caller waits and the {@link OutagePolicy} allows.
+ * for as long as its caller waits.
  *
  * <p>With one of the {@link SpareLeases}, a single request asks for the lease and the place. A2
  * holds even if the end of the lease overtakes that request, because the store then refuses it.
@@ -38,7 +38,6 @@ final class Acquisition {
   private final AcquireOptions options;
   private final LockKind kind;
   private final boolean isBlocking;
-  private final OutagePolicy outages;
   private final Platform platform;
   private final long startNanos;
   private final CompletableFuture<LockHandle> result = new CompletableFuture<>();
@@ -53,14 +52,13 @@ final class Acquisition {
    */
   record Wish(String lock, AcquireOptions options, LockKind kind, boolean isBlocking) {}
 
-  private Acquisition(Calls calls, KeptLeases leases, Wish wish, OutagePolicy outages) {
+  private Acquisition(Calls calls, KeptLeases leases, Wish wish) {
     this.calls = calls;
     this.leases = leases;
     lock = wish.lock();
     options = wish.options();
     kind = wish.kind();
     isBlocking = wish.isBlocking();
-    this.outages = outages;
     platform = leases.platform();
     startNanos = platform.nanoTime();
   }
@@ -69,16 +67,15 @@ final class Acquisition {
    * Begins an attempt. Cancelling the future gives up the place in the queue, or the lock if it was
    * granted in the meantime.
    */
-  static CompletableFuture<LockHandle> start(
-      Calls calls, KeptLeases leases, Wish wish, OutagePolicy outages) {
-    Acquisition acquisition = new Acquisition(calls, leases, wish, outages);
+  static CompletableFuture<LockHandle> start(Calls calls, KeptLeases leases, Wish wish) {
+    Acquisition acquisition = new Acquisition(calls, leases, wish);
     acquisition.askForLease();
     return acquisition.result;
   }
 
   /** How much longer the store may take to answer with a place in the queue; at least 1 ms. */
   private Duration timeToAnswer() {
-    Duration left = outages.fails() ? timeUntilOutage() : outageAfter();
+    Duration left = outageAfter();
     Duration wait = options.waitLimit().orElse(null);
     if (wait != null) {
       Duration most = wait.isZero() ? calls.defaultTimeout() : longer(wait, LEAST_TIME_TO_ANSWER);
@@ -92,18 +89,8 @@ final class Acquisition {
     return longer(options.ttl(), calls.defaultTimeout());
   }
 
-  private Duration timeUntilOutage() {
-    return outageAfter().minusNanos(platform.nanoTime() - startNanos);
-  }
-
   private boolean waitsForEver() {
-    return options.waitLimit().isEmpty() && !outages.fails();
-  }
-
-  private void noteOutage(Throwable failure) {
-    if (waitsForEver() && !result.isDone()) {
-      outages.outlasted(lock, failure, platform.nanoTime());
-    }
+    return options.waitLimit().isEmpty();
   }
 
   private static Duration longer(Duration one, Duration other) {
@@ -210,9 +197,6 @@ final class Acquisition {
     long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, platform);
     boolean hasTime = waitsForEver() || pauseMillis < timeToAnswer().toMillis();
     if (mayHelp && !options.waitsNot() && hasTime) {
-      if (pauseMillis >= timeUntilOutage().toMillis()) {
-        noteOutage(failure);
-      }
       platform.after(pauseMillis, request);
     } else {
       fail(waiting.get(), failure);
@@ -251,11 +235,9 @@ final class Acquisition {
       return;
     }
     if (hasLostOnlyItsPlace(failure)
-        && !outages.fails()
         && remainingWait().compareTo(Duration.ofMillis(PAUSE_MILLIS)) > 0
         && options.probes().isHealthyWhileWaiting()) {
       lease.release();
-      noteOutage(failure);
       platform.after(PAUSE_MILLIS, this::askForLease);
     } else {
       fail(lease, failure);

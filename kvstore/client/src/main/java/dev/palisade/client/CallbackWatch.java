@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.EngineThread;
+import dev.palisade.client.internal.engine.EngineThread;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.EngineThread;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.EngineThread;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -30,7 +30,6 @@ final class Calls {
   private final CallbackWatch watch;
   private final Consumer<Acknowledgement> acknowledgements;
   private final WireOrigins origins = new WireOrigins();
-  private final EvictionKeys evictionKeys = new EvictionKeys();
 
   /** Gets the stages of each admitted attempt; null if nobody asked for them. */
   private volatile @Nullable Consumer<List<CallStage>> explained;
@@ -78,11 +77,6 @@ final class Calls {
   /** Which clusters the numbers that these calls have returned come from. */
   WireOrigins origins() {
     return origins;
-  }
-
-  /** The keys of evictions that these calls have written. */
-  EvictionKeys evictionKeys() {
-    return evictionKeys;
   }
 
   /** The thread that receives the answers. */
@@ -280,7 +274,6 @@ final class Calls {
     @Override
     protected void fill(Operation.Builder operation) {
       request.fill(operation);
-      evictionKeys.note(operation);
       origins.label(cluster == Origins.UNKNOWN ? operation : operation.setCluster(cluster));
       if (explained != null) {
         operation.setExplain(true);

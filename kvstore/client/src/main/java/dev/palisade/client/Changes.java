@@ -36,8 +36,7 @@ public record Changes(long revision, Hlc hlc, List<CarriedToken> tokens, List<Ch
    *
    * @param now the new version; empty if the key was deleted
    * @param previous the version before it, if the watch asked for it and there was one
-   * @param previousLeftOut whether there was a previous version that is left out. Only a node
-   *     before version 0.3.0 does that, once the previous versions of a revision exceed 1 MiB
+   * @param previousLeftOut whether there was a previous version that is left out
    */
   public record Change(
       Bytes key, Optional<KeyValue> now, Optional<KeyValue> previous, boolean previousLeftOut) {

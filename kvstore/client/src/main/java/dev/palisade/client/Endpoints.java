@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.HostAndPort;
+import dev.palisade.client.internal.engine.HostAndPort;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -24,17 +24,6 @@ public record FenceList(
     protections = List.copyOf(protections);
   }
 
-  /**
-   * A complete list.
-   *
-   * @deprecated use the constructor that also takes {@code more}
-   */
-  @Deprecated
-  public FenceList(
-      List<FenceState> fences, List<Protection> protections, long revision, boolean stale) {
-    this(fences, protections, false, revision, stale);
-  }
-
   /** Combines this page with the next one. */
   FenceList with(FenceList next) {
     List<FenceState> allFences = new ArrayList<>(fences);

@@ -20,16 +20,6 @@ public record FenceState(
     Hlc since,
     boolean released,
     Optional<FenceToken> parent) {
-  /**
-   * A state without a parent token.
-   *
-   * @deprecated use the constructor that also takes {@code parent}
-   */
-  @Deprecated
-  public FenceState(
-      String fence, Kind kind, long currentToken, String holder, Hlc since, boolean released) {
-    this(fence, kind, currentToken, holder, since, released, Optional.empty());
-  }
 
   /** Who issues the tokens. */
   public enum Kind {

@@ -1,6 +1,5 @@
 package dev.palisade.client;
 
-import dev.palisade.proto.internal.OlderNodes;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ListFencesResponse;
 import dev.palisade.proto.kv.Protection;
@@ -190,27 +189,16 @@ public final class Fences {
     return calls.start(FenceRequests.protectByLock(prefix, lockKey));
   }
 
-  /**
-   * The same as {@link #protectByLock(Bytes, Bytes)}. It differs only on a cluster at feature level
-   * 14 or 15, where that one also accepts a value.
-   */
+  /** The same as {@link #protectByLock(Bytes, Bytes)}. */
   public long protectByLockRevision(Bytes prefix, Bytes lockKey) {
-    try {
-      return calls.await(FenceRequests.protectByLockRevision(prefix, lockKey));
-    } catch (InvalidRequestException e) {
-      throw OlderNodes.lacksLockRevisions(String.valueOf(e.getMessage()))
-          ? Refusals.unknownToNode("protect")
-          : e;
-    }
+    return calls.await(FenceRequests.protectByLockRevision(prefix, lockKey));
   }
 
   public long protectByLockRevision(String prefix, String lockKey) {
     return protectByLockRevision(Bytes.of(prefix), Bytes.of(lockKey));
   }
 
-  /**
-   * Those of the {@link #lockProtections} that require a revision: all, from feature level 16 on.
-   */
+  /** The same as {@link #lockProtections}, since each of them requires a revision. */
   public List<LockProtection> lockRevisionProtections(ReadOptions options) {
     return protections(options, Protection::getRequiresRevision);
   }

@@ -1,8 +1,8 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.ClockReading;
-import dev.palisade.client.engine.LeaseWindow;
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.ClockReading;
+import dev.palisade.client.internal.engine.LeaseWindow;
+import dev.palisade.client.internal.engine.Platform;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.ClockReading;
-import dev.palisade.client.engine.LeaseKeeper;
-import dev.palisade.client.engine.LeaseLoss;
-import dev.palisade.client.engine.LeaseWindow;
+import dev.palisade.client.internal.engine.ClockReading;
+import dev.palisade.client.internal.engine.LeaseKeeper;
+import dev.palisade.client.internal.engine.LeaseLoss;
+import dev.palisade.client.internal.engine.LeaseWindow;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

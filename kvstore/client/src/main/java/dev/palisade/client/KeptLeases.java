@@ -1,10 +1,10 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.EngineThread;
-import dev.palisade.client.engine.LeaseKeeper;
-import dev.palisade.client.engine.LeaseWindow;
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.EngineThread;
+import dev.palisade.client.internal.engine.LeaseKeeper;
+import dev.palisade.client.internal.engine.LeaseWindow;
+import dev.palisade.client.internal.engine.Platform;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.DeleteRequest;
@@ -157,10 +157,6 @@ final class KvRequests {
             operation -> operation.setRange(range).setCluster(options.clusterOrZero()),
             result -> {
               RangeResult answer = WireResults.range(result.getRange());
-              if (range.hasWhole() && answer.count() < 0) {
-                // So answers 0.1.0, which ignores the field.
-                throw Refusals.unknownToNode("range");
-              }
               return rest.isPresent() ? answer : answer.ofNothing();
             })
         .hedgedAfter(options.hedgeAfter());

@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.Platform;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;

@@ -1,8 +1,8 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.LeaseWindow;
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.LeaseWindow;
+import dev.palisade.client.internal.engine.Platform;
 import dev.palisade.proto.kv.FencedRevokeRequest;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.LeaseTimeToLiveRequest;

@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +56,7 @@ public final class Leases {
   }
 
   /**
-   * As {@link #grantUnrenewed(Duration)}, with an id that you choose: any but 0. Needs feature
-   * level 4. Returns the id; a server of version 0.1.0 gives another one.
+   * As {@link #grantUnrenewed(Duration)}, with an id that you choose: any but 0. Returns the id.
    *
    * @throws InvalidRequestException if a lease has this id
    */
@@ -100,7 +99,7 @@ public final class Leases {
 
   /**
    * As {@link #revoke}, but only if all tokens are live. So a holder that was replaced cannot
-   * delete the keys that its successor has attached to the lease. Tokens need feature level 5.
+   * delete the keys that its successor has attached to the lease.
    *
    * @throws FencedException if a token is not live
    */

@@ -1,8 +1,8 @@
 package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.Platform;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.FenceState;

@@ -1,7 +1,7 @@
 package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.AwaitRequest;

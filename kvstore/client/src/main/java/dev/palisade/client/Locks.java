@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,14 +12,12 @@ import java.util.concurrent.CompletableFuture;
 public final class Locks {
   private final Calls calls;
   private final KeptLeases leases;
-  private final OutagePolicy outages;
   private final LockOfKeys.Deletions deletions;
 
-  Locks(Calls calls, KeptLeases leases, OutagePolicy outages, LockOfKeys.Deletions deletions) {
+  Locks(Calls calls, KeptLeases leases, LockOfKeys.Deletions deletions) {
     this.deletions = deletions;
     this.calls = calls;
     this.leases = leases;
-    this.outages = outages;
   }
 
   /**
@@ -63,8 +61,7 @@ public final class Locks {
         options.isEtcd()
             ? new LockOfKeys(name, options, deletions, leases.platform())
             : new LockOfFence(name, options, leases.spares());
-    return Acquisition.start(
-        calls, leases, new Acquisition.Wish(name, options, kind, isBlocking), outages);
+    return Acquisition.start(calls, leases, new Acquisition.Wish(name, options, kind, isBlocking));
   }
 
   /** Refuses to wait for a lock on the thread that would receive it. */

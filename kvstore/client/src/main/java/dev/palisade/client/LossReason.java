@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.LeaseLoss;
+import dev.palisade.client.internal.engine.LeaseLoss;
 
 /** Why a lease, a lock or a leadership was lost. */
 public enum LossReason {

@@ -15,7 +15,7 @@ import dev.palisade.proto.kv.Member;
 public final class MembershipChange {
   private static final int MOST_REASON_CHARS = 1_000;
   private static final MembershipChange NONE =
-      new MembershipChange(ChangeMembershipRequest.newBuilder().setEvict(0).build());
+      new MembershipChange(ChangeMembershipRequest.getDefaultInstance());
 
   private final ChangeMembershipRequest request;
 
@@ -30,7 +30,7 @@ public final class MembershipChange {
 
   /**
    * Adds a learner as etcd's tools do. The leader chooses its id, and the node publishes its name
-   * and client URLs when it runs. This change takes no other parts, and needs feature level 8.
+   * and client URLs when it runs. This change takes no other parts.
    *
    * @param peerUrl for example {@code https://10.0.0.4:2380}
    */
@@ -76,7 +76,7 @@ public final class MembershipChange {
 
   /**
    * Also removes this member, and has the leader call its {@code fence-command} for it; {@link
-   * NodeStatus#evictions} shows the progress. A leader of version 0.1.0 only removes the member.
+   * NodeStatus#evictions} shows the progress.
    *
    * @param reason one line for the fence command; the leader keeps its first 1,000 bytes
    * @throws IllegalStateException if this change already evicts a member

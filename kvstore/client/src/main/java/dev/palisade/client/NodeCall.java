@@ -2,10 +2,10 @@ package dev.palisade.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.transport.Rejection;
-import dev.palisade.client.transport.StatusText;
-import dev.palisade.client.transport.WrongPort;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.transport.Rejection;
+import dev.palisade.client.internal.transport.StatusText;
+import dev.palisade.client.internal.transport.WrongPort;
 import dev.palisade.proto.kv.Error;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -106,7 +106,7 @@ final class NodeCall {
       case UNIMPLEMENTED ->
           new NodeFailedException(
               what,
-              "this is not the node's client port, or it runs an earlier version, which does not support this call",
+              "this is not the node's client port, or the node does not know this call",
               failure);
       default -> new NodeFailedException(what, StatusText.of(status), failure);
     };

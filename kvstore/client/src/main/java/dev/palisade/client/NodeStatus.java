@@ -119,7 +119,7 @@ public final class NodeStatus {
    */
   public record BackupChecks(Optional<Hlc> restorableFrom, List<String> warnings, long repairs) {}
 
-  /** Without findings if the node has no continuous backup, or is older than 0.3.0. */
+  /** Without findings if the node has no continuous backup. */
   public BackupChecks backupChecks() {
     BackupState state = response.getBackup();
     return new BackupChecks(
@@ -164,7 +164,7 @@ public final class NodeStatus {
         response.getHeadroom().getServing());
   }
 
-  /** How much of each limit is used; empty in the first seconds, and from a node of 0.1.0. */
+  /** How much of each limit is used; empty in the first seconds. */
   public List<LimitUse> limits() {
     return response.getHeadroom().getLimitsList().stream()
         .map(

@@ -1,10 +1,10 @@
 package dev.palisade.client;
 
-import static dev.palisade.client.engine.Call.Kind.MUTATION;
-import static dev.palisade.client.engine.Call.Kind.REPEATABLE;
+import static dev.palisade.client.internal.engine.Call.Kind.MUTATION;
+import static dev.palisade.client.internal.engine.Call.Kind.REPEATABLE;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.transport.Channels;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.transport.Channels;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.ClientsRequest;
 import dev.palisade.proto.kv.ClientsResponse;
@@ -53,7 +53,6 @@ public final class Nodes {
 
   private final Channels channels;
   private final Calls calls;
-  private final boolean evictsByKey = Boolean.getBoolean(EvictionKeys.PROPERTY);
 
   Nodes(Channels channels, Calls calls) {
     this.channels = channels;
@@ -184,7 +183,7 @@ public final class Nodes {
             response -> NodeStatus.members(response.getMembersList()));
     stub(endpoint)
         .withInterceptors(answer.call.tracer())
-        .changeMembership(calls.evictionKeys().apply(change.request(), evictsByKey), answer);
+        .changeMembership(change.request(), answer);
     return answer.future;
   }
 

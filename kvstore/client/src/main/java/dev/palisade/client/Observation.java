@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Platform;
+import dev.palisade.client.internal.engine.Platform;
 import dev.palisade.proto.kv.ObserveResponse;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.EngineCounts;
-import dev.palisade.client.transport.Dispatcher;
-import dev.palisade.client.transport.WatchDispatcher;
+import dev.palisade.client.internal.engine.EngineCounts;
+import dev.palisade.client.internal.transport.Dispatcher;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -134,10 +134,7 @@ public final class PalisadeClient implements AutoCloseable {
     return calls.start(KvRequests.get(key, options));
   }
 
-  /**
-   * As {@link #get}, but it also tells when a key was deleted. Nodes before 0.3.0 tell no
-   * deletions.
-   */
+  /** As {@link #get}, but it also tells when a key was deleted. */
   public LastChange lastChange(Bytes key, ReadOptions options) {
     return calls.await(KvRequests.lastChange(key, options));
   }
@@ -326,8 +323,7 @@ public final class PalisadeClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "cannot keep " + revisions + " revisions; give at least 1");
     }
-    long newest = get("compact").revision(); // A server of version 0.1.0 needs a revision.
-    return calls.await(KvRequests.compact(Math.max(1, newest - revisions + 1), revisions));
+    return calls.await(KvRequests.compact(0, revisions));
   }
 
   /** Fences and protected prefixes. */

@@ -1,13 +1,13 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.client.engine.EngineThread;
-import dev.palisade.client.transport.Dispatcher;
-import dev.palisade.client.transport.Identity;
-import dev.palisade.client.transport.JvmPlatform;
-import dev.palisade.client.transport.WatchDispatcher;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.TlsFiles;
+import dev.palisade.client.internal.engine.EngineSettings;
+import dev.palisade.client.internal.engine.EngineThread;
+import dev.palisade.client.internal.transport.Dispatcher;
+import dev.palisade.client.internal.transport.Identity;
+import dev.palisade.client.internal.transport.JvmPlatform;
+import dev.palisade.client.internal.transport.WatchDispatcher;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -277,7 +277,6 @@ public final class PalisadeClientBuilder {
             calls,
             renewals(identity),
             platform,
-            OutagePolicy.ofSystemProperty(),
             new WatchedDeletions(watches, calls.origins(), platform)));
   }
 

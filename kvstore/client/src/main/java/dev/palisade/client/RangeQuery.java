@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  * query.
  *
  * <p>Only its limit shortens the answer to a query that is sorted by anything but keys: the store
- * refuses one of more than 4 MiB. A server of version 0.2.0 does the same with filters and {@link
- * #withCount}; with one of 0.1.0, all three are refused.
+ * refuses one of more than 4 MiB.
  */
 public final class RangeQuery {
   /** What the pairs are sorted by. */

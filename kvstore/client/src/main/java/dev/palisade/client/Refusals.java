@@ -1,7 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Platform;
-import dev.palisade.proto.internal.OlderNodes;
+import dev.palisade.client.internal.engine.Platform;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FencedDetail;
 import dev.palisade.proto.kv.InvalidReason;
@@ -27,10 +26,8 @@ final class Refusals {
             error.getUnguarded().getFence(),
             Bytes.of(error.getUnguarded().getLockKey()));
       case INVALID:
-        return OlderNodes.lacksAPart(error)
-            ? unknownToNode(what)
-            : new InvalidRequestException(
-                message, error.getReason() == InvalidReason.FUTURE_REVISION);
+        return new InvalidRequestException(
+            message, error.getReason() == InvalidReason.FUTURE_REVISION);
       case TOO_LARGE:
         return new TooLargeException(
             message,
@@ -39,7 +36,9 @@ final class Refusals {
             error.getTooLarge().getLimit());
       case OVERLOADED:
         return OverloadedException.atServer(
-            message, error.getOverloaded().getRetryAfterMillis(), OlderNodes.isDiskFull(error));
+            message,
+            error.getOverloaded().getRetryAfterMillis(),
+            error.getOverloaded().getDiskFull());
       case COMPACTED:
         return new CompactedException(message, error.getCompacted().getCompactedRevision());
       case SESSION_EXPIRED:
@@ -69,13 +68,6 @@ final class Refusals {
       default:
         return new RefusedException(message);
     }
-  }
-
-  static InvalidRequestException unknownToNode(String what) {
-    return new InvalidRequestException(
-        what
-            + ": the node runs an older version, which does not know a part of this request; upgrade all nodes",
-        false);
   }
 
   /** A lock that did not become free in time. */

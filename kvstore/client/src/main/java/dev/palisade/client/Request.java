@@ -1,7 +1,7 @@
 package dev.palisade.client;
 
 import com.google.protobuf.MessageLite;
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.time.Duration;

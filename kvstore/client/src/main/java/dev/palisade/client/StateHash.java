@@ -5,6 +5,6 @@ package dev.palisade.client;
  *
  * @param hash 16 bytes
  * @param contentHash the hash without the membership, 16 bytes: a cluster restored from a backup
- *     starts with the same one; empty from a node of an older version
+ *     starts with the same one
  */
 public record StateHash(long appliedIndex, long revision, Bytes hash, Bytes contentHash) {}

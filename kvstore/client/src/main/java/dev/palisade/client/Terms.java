@@ -7,7 +7,7 @@ import java.util.Optional;
  * Where the newest terms of a history began. A copy of a cluster elects its own leader, so its
  * terms differ from then on.
  *
- * @param starts the oldest first; empty below feature level 6
+ * @param starts the oldest first
  * @param lastIndex the last entry of the history
  */
 public record Terms(List<Start> starts, long lastIndex) {

@@ -165,7 +165,7 @@ public final class Txn {
     return this;
   }
 
-  /** Requires that no token of a fence is live. Needs feature level 5. */
+  /** Requires that no token of a fence is live. */
   public Txn ifFree(String fence) {
     request.addCompares(compare(KeyRange.key(fence), Compare.Target.FREE, Operator.EQUAL));
     return this;
@@ -291,8 +291,8 @@ public final class Txn {
   }
 
   /**
-   * Makes this a whole transaction, which follows etcd's rules and needs feature level 4: ranges
-   * are refused rather than shortened, and no condition on the value of an absent key is true.
+   * Makes this a whole transaction, which follows etcd's rules: ranges are refused rather than
+   * shortened, and no condition on the value of an absent key is true.
    *
    * <p>A transaction is whole by itself if it nests, runs as a read, has a step on a fence,
    * compares a range, a lease or a fence, keeps a value or a lease, or has a range that is sorted,

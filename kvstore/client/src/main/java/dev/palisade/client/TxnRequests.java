@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Result;
@@ -31,11 +31,8 @@ final class TxnRequests {
     if (needsWhole) {
       requireSameMeaningIfWhole(txn);
     }
-    // A server of 0.1.0 ignores unknown fields, and would empty a value that it should keep. But it
-    // refuses an unknown step, such as a nested transaction.
-    boolean isWrapped = needsWhole && operationsOf(txn).stream().allMatch(TxnRequests::isOnKeys);
     TxnRequest sent =
-        (isWrapped ? wrap(txn) : txn.toBuilder())
+        txn.toBuilder()
             .setWhole(needsWhole || txn.getWhole())
             .addAllGuards(KvRequests.guards(settings.guardsToSend()))
             .build();
@@ -46,10 +43,7 @@ final class TxnRequests {
             settings.timeout(),
             sent,
             operation -> operation.setTxn(sent).setLeaseCluster(settings.leaseCluster()),
-            result -> {
-              BranchResult root = WireResults.txn(sent, result.getTxn(), result.getCluster());
-              return convert.apply(isWrapped ? (BranchResult) root.results().get(0) : root);
-            });
+            result -> convert.apply(WireResults.txn(sent, result.getTxn(), result.getCluster())));
     return request.of(settings.tokenCluster());
   }
 

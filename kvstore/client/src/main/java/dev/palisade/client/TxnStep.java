@@ -11,8 +11,8 @@ import dev.palisade.proto.kv.TxnTakeFence;
  * One step of a transaction, for {@link Txn#then} and {@link Txn#orElse}. Tokens and a timeout
  * among its options apply to the whole transaction, whichever branch runs. Immutable.
  *
- * <p>The steps on fences need feature level 5. They run after all steps on keys, in the same atomic
- * change, and each grant or release has a revision of its own.
+ * <p>The steps on fences run after all steps on keys, in the same atomic change, and each grant or
+ * release has a revision of its own.
  */
 public final class TxnStep {
   private final TxnOperation operation;

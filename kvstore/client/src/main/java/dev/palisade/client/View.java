@@ -1,10 +1,10 @@
 package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.ViewKeeper;
-import dev.palisade.client.engine.ViewState;
-import dev.palisade.client.engine.WatchEngine;
-import dev.palisade.client.transport.WatchDispatcher;
+import dev.palisade.client.internal.engine.ViewKeeper;
+import dev.palisade.client.internal.engine.ViewState;
+import dev.palisade.client.internal.engine.WatchEngine;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RangeRequest;

@@ -1,7 +1,7 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.KeyTree;
-import dev.palisade.client.engine.ViewState;
+import dev.palisade.client.internal.engine.KeyTree;
+import dev.palisade.client.internal.engine.ViewState;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;

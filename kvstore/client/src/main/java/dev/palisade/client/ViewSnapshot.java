@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.KeyTree;
+import dev.palisade.client.internal.engine.KeyTree;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.transport.WatchDispatcher;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;

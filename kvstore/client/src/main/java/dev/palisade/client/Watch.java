@@ -1,6 +1,7 @@
 package dev.palisade.client;
 
-import dev.palisade.client.transport.WatchDispatcher;
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -43,7 +44,9 @@ public final class Watch implements Flow.Publisher<Changes> {
     Executor callbacks = calls.callbacks();
     CallbackWatch watch = calls.watch();
     Executor executor =
-        callbacks == null ? watch::run : new SerialExecutor(task -> watch.runOn(callbacks, task));
+        callbacks == null
+            ? watch::run
+            : MoreExecutors.newSequentialExecutor(task -> watch.runOn(callbacks, task));
     WatchSubscription subscription =
         new WatchSubscription(dispatcher, range, options, subscriber, executor, calls.origins());
     if (callbacks == null) {

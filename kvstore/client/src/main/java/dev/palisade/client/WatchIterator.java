@@ -1,6 +1,6 @@
 package dev.palisade.client;
 
-import dev.palisade.client.transport.WatchDispatcher;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;

@@ -1,7 +1,7 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.WatchCall;
-import dev.palisade.client.transport.WatchDispatcher;
+import dev.palisade.client.internal.engine.WatchCall;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;

@@ -1,8 +1,8 @@
 package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.Platform;
-import dev.palisade.client.transport.WatchDispatcher;
+import dev.palisade.client.internal.engine.Platform;
+import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;

@@ -91,10 +91,10 @@ final class NodesTest {
   }
 
   @Test
-  void aNodeThatDoesNotKnowACallRunsAnEarlierVersion() {
+  void aNodeThatDoesNotKnowACallSaysSo() {
     assertThatThrownBy(() -> client.nodes().takeSnapshot(endpoint))
         .isInstanceOf(NodeFailedException.class)
-        .hasMessageEndingWith("it runs an earlier version, which does not support this call");
+        .hasMessageEndingWith("the node does not know this call");
   }
 
   @Test

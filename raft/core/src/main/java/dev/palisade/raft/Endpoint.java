@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The address of a peer or a client port: a host and a port. This is the only rule for addresses of
  * members, whether they come from a command line, a request or the log. The client has the same
- * rule in {@code dev.palisade.client.transport.Channels}, and a test compares the two.
+ * rule in {@code dev.palisade.client.internal.transport.Channels}, and a test compares the two.
  *
  * @param host a name, an IPv4 address, or an IPv6 address in brackets, as a URI has it
  * @param port 1 to 65,535

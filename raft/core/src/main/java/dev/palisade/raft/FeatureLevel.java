@@ -7,6 +7,8 @@ package dev.palisade.raft;
  * falls. So an operator can upgrade the replicas one after the other, and no program receives an
  * entry that it does not know.
  *
+ * <p>A node serves at {@link #BASELINE} or higher. The lower levels occur only in stored entries.
+ *
  * <ul>
  *   <li>1: the features of the first version
  *   <li>2: {@link EntryKind#STATE_MARK} and {@link EntryKind#STATE_VERDICT}
@@ -27,7 +29,7 @@ package dev.palisade.raft;
  * </ul>
  */
 public final class FeatureLevel {
-  /** The level of every new cluster. */
+  /** The level of the first configuration of every cluster. */
   public static final int OLDEST = 1;
 
   /** From this level on, replicas compare their states through the log. */
@@ -97,6 +99,13 @@ public final class FeatureLevel {
    */
   public static final int SAFE_DEFAULTS = 16;
 
+  /** The level of the last release. No node serves below it, and older peers are refused. */
+  public static final int BASELINE = SPARE_LEASES;
+
+  /** What to do about a peer that does not support the baseline. */
+  public static final String UPGRADE_STEPS =
+      "stop all nodes, upgrade each of them, and start them again";
+
   private static final int NEWEST = 16;
 
   private FeatureLevel() {}
@@ -104,6 +113,16 @@ public final class FeatureLevel {
   /** The highest level that this program supports. */
   public static int newest() {
     return NEWEST;
+  }
+
+  /** Whether a program that supports no higher level cannot share a cluster with this one. */
+  public static boolean isBelowBaseline(int level) {
+    return level < BASELINE;
+  }
+
+  /** Whether data of this level needs a newer program. */
+  public static boolean isTooNew(int level) {
+    return level > NEWEST;
   }
 
   /** The level in the payload of a membership entry, as {@code MembershipCodec} encodes it. */

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as etcd's tools know it. They find it by its name or by the exact text of a URL. Only a
- * program that supports {@link FeatureLevel#IN_PLACE} can be such a <em>named</em> member.
+ * A member as etcd's tools know it. They find it by its name or by the exact text of a URL. A
+ * member with a profile is a <em>named</em> member.
  *
  * @param name empty until the member has run
  * @param peerUrls never empty; peers dial the first

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     are never reused
  * @param addresses of members, by id, as far as they are known
  * @param featureLevel the level at which the cluster runs, see {@link FeatureLevel}
- * @param evictions of retired nodes, the oldest first; none below {@link FeatureLevel#DRAINING}
+ * @param evictions of retired nodes, the oldest first
  */
 public record Membership(
     List<NodeId> voters,
@@ -95,6 +95,11 @@ public record Membership(
     TreeMap<NodeId, MemberAddress> ofMembers = new TreeMap<>(known);
     ofMembers.keySet().removeIf(node -> !isMember(node));
     return new Membership(voters, outgoing, learners, retired, ofMembers, featureLevel, evictions);
+  }
+
+  /** Whether the cluster has left the level of its first configuration. */
+  public boolean hasRaisedLevel() {
+    return featureLevel != FeatureLevel.OLDEST;
   }
 
   /** The same membership at this feature level. */
@@ -207,7 +212,7 @@ public record Membership(
         + (retired.isEmpty() ? "" : " retired " + retired)
         + (names.isEmpty() ? "" : " names " + names)
         + (evictions.isEmpty() ? "" : " evictions " + evictions)
-        + (featureLevel == FeatureLevel.OLDEST ? "" : " feature level " + featureLevel);
+        + (hasRaisedLevel() ? " feature level " + featureLevel : "");
   }
 
   private static List<Eviction> merged(List<Eviction> earlier, List<Eviction> later) {

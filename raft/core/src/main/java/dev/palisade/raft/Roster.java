@@ -18,8 +18,8 @@ public record Roster(SortedMap<NodeId, Long> folders) {
   public static final int MOST_NODES = 256;
 
   /**
-   * The folder of a node whose program keeps no roster, as 0.1.0. On disk and on the wire: never
-   * renumber.
+   * The folder of a node of which only the log shows that it has run. On disk and on the wire:
+   * never renumber.
    */
   public static final long UNKNOWN_FOLDER = 0;
 
@@ -75,10 +75,5 @@ public record Roster(SortedMap<NodeId, Long> folders) {
     }
     next.put(node, folder);
     return new Roster(next);
-  }
-
-  /** Whether this node has run, but has never named its folder, as an older program does not. */
-  public boolean lacksFolderOf(NodeId node) {
-    return has(node) && folders.getOrDefault(node, UNKNOWN_FOLDER) == UNKNOWN_FOLDER;
   }
 }

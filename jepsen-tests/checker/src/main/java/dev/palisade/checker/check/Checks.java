@@ -32,26 +32,6 @@ public final class Checks {
     public Parameters(@Nullable Long total, Model<?> model) {
       this(total, model, NilRead.UNSPECIFIED);
     }
-
-    /**
-     * Parameters whose model is a register with this initial value.
-     *
-     * @deprecated pass the model
-     */
-    @Deprecated
-    public Parameters(@Nullable Long total, @Nullable Object initialValue) {
-      this(total, new Register(initialValue));
-    }
-
-    /**
-     * The initial value of the model if it is a register; otherwise null.
-     *
-     * @deprecated use {@link #model}
-     */
-    @Deprecated
-    public @Nullable Object initialValue() {
-      return model instanceof Register register ? register.initialValue() : null;
-    }
   }
 
   /** The check that needs a model. */
@@ -147,16 +127,6 @@ public final class Checks {
     HistoryCheck check = rule.make.apply(parameters);
     return HistoryCheck.demanding(
         perKey ? HistoryCheck.independent(check, HistoryCheck.Keyless.NOTED) : check, rule.wants);
-  }
-
-  /**
-   * Creates a check that judges all keys together.
-   *
-   * @deprecated use {@link #named(String, Parameters, boolean)}
-   */
-  @Deprecated
-  public static HistoryCheck named(String name, Parameters parameters) {
-    return named(name, parameters, false);
   }
 
   private static HistoryCheck sequential(Parameters of) {

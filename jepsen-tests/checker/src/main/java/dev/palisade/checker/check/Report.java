@@ -37,21 +37,6 @@ public record Report(
   /** Sentences kept of each kind; the statistics count all. */
   static final int MOST_FINDINGS = 20;
 
-  /**
-   * A report that counts as one judged result, so a valid one stays valid.
-   *
-   * @deprecated use the constructor that also takes {@code judged}
-   */
-  @Deprecated
-  public Report(
-      String check,
-      Result result,
-      List<String> findings,
-      Map<String, Long> figures,
-      List<Integer> proof) {
-    this(check, result, findings, figures, proof, 1);
-  }
-
   public boolean isValid() {
     return result == Result.VALID;
   }

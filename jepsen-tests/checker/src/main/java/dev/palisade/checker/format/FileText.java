@@ -11,12 +11,14 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,37 +32,15 @@ record FileText(String text, @Nullable MalformedHistoryException refusal) {
   private static final char REPLACEMENT = '\ufffd';
 
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};
-  private static final byte[] UTF_16LE = {(byte) 0xff, (byte) 0xfe};
-  private static final byte[] UTF_16BE = {(byte) 0xfe, (byte) 0xff};
-
-  /** The first bytes of other compression formats. */
-  private static final Map<String, byte[]> OTHERS = new LinkedHashMap<>();
-
-  static {
-    OTHERS.put("zstd", new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd});
-    OTHERS.put("xz", new byte[] {(byte) 0xfd, '7', 'z', 'X', 'Z'});
-    OTHERS.put("bzip2", new byte[] {'B', 'Z', 'h'});
-    OTHERS.put("zip", new byte[] {'P', 'K', 3, 4});
-    OTHERS.put("lz4", new byte[] {4, 0x22, 0x4d, 0x18});
-  }
 
   /**
    * Reads the text.
    *
-   * @throws MalformedHistoryException if it is damaged, or in another compression
+   * @throws MalformedHistoryException if it is damaged
    */
   static FileText of(byte[] bytes) throws IOException {
-    if (startsWith(bytes, GZIP)) {
-      return decode(gunzip(bytes));
-    }
-    OTHERS.forEach(
-        (name, magic) -> {
-          if (startsWith(bytes, magic)) {
-            throw new MalformedHistoryException(
-                1, "the file is compressed with " + name + "; decompress it, or use gzip");
-          }
-        });
-    return decode(bytes);
+    boolean isGzip = Arrays.equals(Arrays.copyOf(bytes, GZIP.length), GZIP);
+    return decode(isGzip ? gunzip(bytes) : bytes);
   }
 
   /**
@@ -94,11 +74,6 @@ record FileText(String text, @Nullable MalformedHistoryException refusal) {
     return history;
   }
 
-  private static boolean startsWith(byte[] bytes, byte[] magic) {
-    return bytes.length >= magic.length
-        && Arrays.equals(bytes, 0, magic.length, magic, 0, magic.length);
-  }
-
   private static byte[] gunzip(byte[] bytes) throws IOException {
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
       return in.readAllBytes();
@@ -108,16 +83,22 @@ record FileText(String text, @Nullable MalformedHistoryException refusal) {
     }
   }
 
-  private static FileText decode(byte[] bytes) {
-    boolean isUtf16 = startsWith(bytes, UTF_16LE) || startsWith(bytes, UTF_16BE);
-    Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-    String text = new String(bytes, charset);
+  private static FileText decode(byte[] bytes) throws IOException {
+    BOMInputStream in =
+        BOMInputStream.builder()
+            .setByteArray(bytes)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get();
+    Charset charset = Charsets.toCharset(in.getBOMCharsetName(), StandardCharsets.UTF_8);
+    String text = IOUtils.toString(in, charset);
     MalformedHistoryException refusal =
         text.indexOf(REPLACEMENT) < 0 ? null : firstError(bytes, charset);
-    if (refusal != null && (isUtf16 || text.charAt(text.length() - 1) == REPLACEMENT)) {
+    if (refusal != null
+        && (!charset.equals(StandardCharsets.UTF_8)
+            || text.charAt(text.length() - 1) == REPLACEMENT)) {
       throw refusal; // It is damaged, or cut short.
     }
-    return new FileText(text.startsWith("\ufeff") ? text.substring(1) : text, refusal);
+    return new FileText(text, refusal);
   }
 
   private static @Nullable MalformedHistoryException firstError(byte[] bytes, Charset charset) {

@@ -49,7 +49,8 @@ public record HistoryFile(HistoryFormat format, History history) {
       return HistoryFormat.ETCD;
     }
     throw new MalformedHistoryException(
-        1, "unknown format; expected events in EDN, in JSON, or as Jepsen prints them");
+        1,
+        "unknown format; expected events in EDN, in JSON, or as Jepsen prints them, plain or compressed with gzip");
   }
 
   private static boolean isKeyValue(History history) {

@@ -70,11 +70,10 @@ public enum HistoryFormat {
    * @throws MalformedHistoryException if it is not exactly one value
    */
   public @Nullable Object parseValue(String text) {
-    TextCursor in = new TextCursor(text, 1);
     if (this == JSONL) {
-      return new JsonReader(in).readOnly();
+      return JsonReader.readOnly(text, 1);
     }
-    EdnReader edn = new EdnReader(in);
+    EdnReader edn = new EdnReader(new TextCursor(text, 1));
     Object value = edn.read();
     if (!edn.atEnd()) {
       throw new MalformedHistoryException(1, "unexpected text after the value");
@@ -129,7 +128,7 @@ public enum HistoryFormat {
   private void write(History history, int position, StringBuilder text) {
     switch (this) {
       case EDN, KV -> EdnWriter.event(OpFields.fields(history, position), text);
-      case JSONL -> JsonWriter.write(OpFields.fields(history, position), text);
+      case JSONL -> text.append(JsonWriter.write(OpFields.fields(history, position)));
       case ETCD ->
           throw new UnsupportedOperationException(
               "histories cannot be written as an etcd log; use EDN or JSONL");
@@ -168,7 +167,7 @@ public enum HistoryFormat {
       String line, int number, boolean isLast, ProcessNumbers processes) {
     Object fields;
     try {
-      fields = new JsonReader(new TextCursor(line, number)).readOnly();
+      fields = JsonReader.readOnly(line, number);
     } catch (MalformedHistoryException torn) {
       if (isLast) {
         return Optional.empty();
@@ -218,16 +217,16 @@ public enum HistoryFormat {
     ObjIntConsumer<@Nullable Object> add =
         (event, line) -> OpFields.op(line, event, processes).ifPresent(op -> history.add(line, op));
     if (JSON_ARRAY.matcher(text).lookingAt()) {
-      new JsonReader(new TextCursor(text, 1)).readElements(add);
+      JsonReader.readElements(text, add);
     } else if (INDENTED_JSON.matcher(text).lookingAt()) {
-      new JsonReader(new TextCursor(text, 1)).readValues(add);
+      JsonReader.readValues(text, add);
     } else {
       // Line by line, so that an error names the torn line and not the next one.
       int number = 0;
       for (String line : text.lines().toList()) {
         number++;
         if (!line.isBlank()) {
-          add.accept(new JsonReader(new TextCursor(line, number)).readOnly(), number);
+          add.accept(JsonReader.readOnly(line, number), number);
         }
       }
     }

@@ -1,193 +1,172 @@
 package dev.palisade.checker.format;
 
+import dev.palisade.checker.history.MalformedHistoryException;
 import dev.palisade.checker.value.Exact;
 import dev.palisade.checker.value.Unread;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /**
- * Reads JSON values (RFC 8259). Numbers are kept exactly ({@link
- * dev.palisade.checker.value.Exact}). JSON has one kind of number: {@code 1}, {@code 1.0} and
- * {@code 1e0} are equal. {@code NaN} and {@code Infinity} are accepted, because some tools write
- * them. Not thread-safe.
+ * Turns JSON into plain data. Numbers are kept exactly ({@link Exact}). JSON has one kind of
+ * number: {@code 1}, {@code 1.0} and {@code 1e0} are equal. {@code NaN} and {@code Infinity} are
+ * accepted, because some tools write them. Not thread-safe.
  */
 final class JsonReader {
-  private static final String ENDS = "[]{}\",:";
-  private static final int MOST_DIGITS_OF_LONG = 18;
-  private static final Pattern NUMBER =
-      Pattern.compile("-?(?:0|[1-9][0-9]*)(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(TextCursor.MOST_DEPTH)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .maxStringLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
 
-  private final TextCursor in;
+  private final String text;
+  private final int firstLine;
+  private final JsonParser in;
 
-  JsonReader(TextCursor in) {
+  private JsonReader(String text, int firstLine, JsonParser in) {
+    this.text = text;
+    this.firstLine = firstLine;
     this.in = in;
   }
 
-  /** The only value in the text. */
-  @Nullable Object readOnly() {
-    Object value = read();
-    skipBlank();
-    if (!in.atEnd()) {
-      throw in.malformed("'" + in.peek() + "' follows the value; expected one object on a line");
-    }
-    return value;
+  /** The only value in a text that begins on this line. */
+  static @Nullable Object readOnly(String text, int line) {
+    return parse(
+        text,
+        line,
+        json -> {
+          Object value = json.read(json.in.nextToken());
+          json.requireEnd("more follows the value; expected one object on a line");
+          return value;
+        });
   }
 
   /** Passes each element of the array that is the whole text to the action, with its line. */
-  void readElements(ObjIntConsumer<@Nullable Object> action) {
-    skipBlank();
-    in.expect('[');
-    skipBlank();
-    for (boolean isFirst = true; in.peek() != ']'; isFirst = false) {
-      if (!isFirst) {
-        in.expect(',');
-      }
-      readNext(action);
-    }
-    in.take();
-    skipBlank();
-    if (!in.atEnd()) {
-      throw in.malformed("unexpected text after the array of events");
-    }
+  static void readElements(String text, ObjIntConsumer<@Nullable Object> action) {
+    parse(
+        text,
+        1,
+        json -> {
+          json.in.nextToken();
+          json.readUntil(JsonToken.END_ARRAY, action);
+          json.requireEnd("unexpected text after the array of events");
+          return null;
+        });
   }
 
   /** Passes each value of the text to the action, with the line on which it begins. */
-  void readValues(ObjIntConsumer<@Nullable Object> action) {
-    while (!in.atEnd()) {
-      readNext(action);
+  static void readValues(String text, ObjIntConsumer<@Nullable Object> action) {
+    parse(
+        text,
+        1,
+        json -> {
+          json.readUntil(null, action);
+          return null;
+        });
+  }
+
+  private static @Nullable Object parse(
+      String text, int line, Function<JsonReader, @Nullable Object> work) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
+      try {
+        return work.apply(new JsonReader(text, line, parser));
+      } catch (JacksonException e) {
+        throw new MalformedHistoryException(
+            line - 1 + parser.currentLocation().getLineNr(), reasonOf(e));
+      }
     }
   }
 
-  private void readNext(ObjIntConsumer<@Nullable Object> action) {
-    skipBlank();
-    int line = in.line();
-    action.accept(read(), line);
-    skipBlank();
+  private static String reasonOf(JacksonException e) {
+    // The rest of its message names settings of the parser.
+    String reason =
+        e.getOriginalMessage().replaceFirst("(?s)( \\(start marker|: enable|, from `).*", "");
+    return reason.contains("end-of-input")
+        ? "the file ends in the middle of a value"
+        : "invalid JSON: " + reason;
   }
 
-  private @Nullable Object read() {
-    skipBlank();
-    in.enter();
-    Object value =
-        switch (in.peek()) {
-          case '{' -> object();
-          case '[' -> array();
-          case '"' -> string();
-          default -> word();
-        };
-    in.leave();
-    return value;
+  private void readUntil(@Nullable JsonToken end, ObjIntConsumer<@Nullable Object> action) {
+    for (JsonToken token = in.nextToken(); token != end; token = in.nextToken()) {
+      int line = line();
+      action.accept(read(token), line);
+    }
+  }
+
+  private void requireEnd(String otherwise) {
+    if (in.nextToken() != null) {
+      throw new MalformedHistoryException(line(), otherwise);
+    }
+  }
+
+  private int line() {
+    return firstLine - 1 + in.currentTokenLocation().getLineNr();
+  }
+
+  private @Nullable Object read(@Nullable JsonToken token) {
+    return switch (token) {
+      case START_OBJECT -> object();
+      case START_ARRAY -> array();
+      case VALUE_STRING -> in.getString();
+      case VALUE_NUMBER_INT ->
+          in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+              ? Exact.integer(in.getBigIntegerValue())
+              : (Object) in.getLongValue();
+      case VALUE_NUMBER_FLOAT ->
+          in.isNaN() ? (Object) in.getDoubleValue() : decimal(in.getString());
+      case VALUE_TRUE -> true;
+      case VALUE_FALSE -> false;
+      case VALUE_NULL -> null;
+      case null, default -> throw new MalformedHistoryException(line(), "a value is missing");
+    };
   }
 
   private Object object() {
-    TextCursor.Place start = in.place();
-    in.take();
+    int start = (int) in.currentTokenLocation().getCharOffset();
     Map<Object, @Nullable Object> map = new LinkedHashMap<>();
     String fault = null;
-    skipBlank();
-    while (in.peek() != '}') {
-      if (!map.isEmpty()) {
-        in.expect(',');
-        skipBlank();
-      }
-      if (in.peek() != '"' && !in.atEnd()) {
-        throw in.malformed("an object's key begins with '" + in.peek() + "'; expected a string");
-      }
-      String key = string();
-      skipBlank();
-      in.expect(':');
+    for (String key = in.nextName(); key != null; key = in.nextName()) {
       if (map.containsKey(key)) {
         fault = "an object has the key \"" + key + "\" twice";
       }
-      map.put(key, read());
-      skipBlank();
+      map.put(key, read(in.nextToken()));
     }
-    in.take();
-    return fault == null ? map : new Unread(in.since(start), fault);
+    return fault == null
+        ? map
+        : new Unread(text.substring(start, (int) in.currentLocation().getCharOffset()), fault);
   }
 
   private List<@Nullable Object> array() {
-    in.take();
     List<@Nullable Object> elements = new ArrayList<>();
-    skipBlank();
-    while (in.peek() != ']') {
-      if (!elements.isEmpty()) {
-        in.expect(',');
-      }
-      elements.add(read());
-      skipBlank();
+    for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
+      elements.add(read(token));
     }
-    in.take();
     return elements;
   }
 
-  private String string() {
-    in.take();
-    StringBuilder text = new StringBuilder();
-    for (char c = in.take(); c != '"'; c = in.take()) {
-      text.append(c == '\\' ? escaped() : c);
-    }
-    return text.toString();
-  }
-
-  private char escaped() {
-    char c = in.take();
-    return switch (c) {
-      case 'n' -> '\n';
-      case 't' -> '\t';
-      case 'r' -> '\r';
-      case 'b' -> '\b';
-      case 'f' -> '\f';
-      case '"', '\\', '/' -> c;
-      case 'u' -> in.takeUnicode();
-      default -> throw in.malformed("\\" + c + " is not a valid escape in a string");
-    };
-  }
-
-  private @Nullable Object word() {
-    String word = in.takeWord(ENDS);
-    return switch (word) {
-      case "null" -> null;
-      case "true" -> true;
-      case "false" -> false;
-      case "NaN" -> Double.NaN;
-      case "Infinity" -> Double.POSITIVE_INFINITY;
-      case "-Infinity" -> Double.NEGATIVE_INFINITY;
-      case "" ->
-          throw in.atEnd()
-              ? in.malformed("the line ends in the middle of a value")
-              : in.malformed("'" + in.peek() + "' does not start a value");
-      default -> number(word);
-    };
-  }
-
-  private Object number(String word) {
-    Matcher number = NUMBER.matcher(word);
-    if (!number.matches()) {
-      throw in.malformed("'" + word + "' is not a number, true, false or null");
-    }
-    if (number.group(1) == null && number.group(2) == null) {
-      return word.length() <= MOST_DIGITS_OF_LONG
-          ? (Object) Long.valueOf(word)
-          : Exact.integer(new BigInteger(word));
-    }
+  private static Object decimal(String digits) {
     try {
-      return Exact.json(word);
+      return Exact.json(digits);
     } catch (NumberFormatException e) {
-      return new Unread(word, "its exponent is too large");
-    }
-  }
-
-  private void skipBlank() {
-    while (Character.isWhitespace(in.peek())) {
-      in.take();
+      return new Unread(digits, "its exponent is too large");
     }
   }
 }

@@ -12,9 +12,7 @@ public final class JsonText {
    * text.
    */
   public static String of(@Nullable Object value) {
-    StringBuilder text = new StringBuilder();
-    JsonWriter.write(value, text);
-    return text.toString();
+    return JsonWriter.write(value);
   }
 
   /**
@@ -26,6 +24,6 @@ public final class JsonText {
    * @throws MalformedHistoryException if the text is not exactly one JSON value
    */
   public static @Nullable Object parse(String text, int line) {
-    return new JsonReader(new TextCursor(text, line)).readOnly();
+    return JsonReader.readOnly(text, line);
   }
 }

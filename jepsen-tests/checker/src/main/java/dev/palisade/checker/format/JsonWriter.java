@@ -2,12 +2,15 @@ package dev.palisade.checker.format;
 
 import dev.palisade.checker.value.Keyword;
 import dev.palisade.checker.value.Tagged;
-import dev.palisade.checker.value.internal.Edn;
+import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Writes plain data as JSON on one line. Types that JSON lacks are converted: keywords, symbols and
@@ -15,45 +18,40 @@ import org.jspecify.annotations.Nullable;
  * numbers to strings.
  */
 final class JsonWriter {
+  private static final JsonFactory JSON = new JsonFactory();
+
   private JsonWriter() {}
 
-  static void write(@Nullable Object value, StringBuilder text) {
-    switch (value) {
-      case null -> text.append("null");
-      case String string -> Edn.quote(string, text);
-      case Boolean bool -> text.append(bool);
-      case Double number when !Double.isFinite(number) -> Edn.quote(number.toString(), text);
-      case Long number -> text.append(number);
-      case Double number -> text.append(number);
-      case BigInteger number -> text.append(number);
-      case BigDecimal number -> floating(number, text);
-      case Tagged(String tag, Object form) -> write(form, text);
-      case Collection<?> elements -> {
-        String separator = "[";
-        for (Object element : elements) {
-          write(element, text.append(separator));
-          separator = ",";
-        }
-        text.append(elements.isEmpty() ? "[]" : "]");
-      }
-      case Map<?, ?> map -> {
-        String separator = "{";
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-          Edn.quote(textOf(entry.getKey()), text.append(separator));
-          write(entry.getValue(), text.append(':'));
-          separator = ",";
-        }
-        text.append(map.isEmpty() ? "{}" : "}");
-      }
-      default -> Edn.quote(textOf(value), text);
+  static String write(@Nullable Object value) {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
+      write(value, out);
     }
+    return text.toString();
   }
 
-  /** Always writes a fraction or an exponent, so that the number is not read as an integer. */
-  private static void floating(BigDecimal number, StringBuilder text) {
-    String digits = number.toString();
-    boolean whole = digits.chars().allMatch(c -> Character.isDigit(c) || c == '-');
-    text.append(digits).append(whole ? ".0" : "");
+  private static void write(@Nullable Object value, JsonGenerator out) {
+    switch (value) {
+      case null -> out.writeNull();
+      case Boolean bool -> out.writeBoolean(bool);
+      case Long number -> out.writeNumber(number);
+      case Double number -> out.writeNumber(number);
+      case BigInteger number -> out.writeNumber(number);
+      // With a fraction or an exponent, so that it is not read as an integer.
+      case BigDecimal number -> out.writeNumber(number.scale() == 0 ? number.setScale(1) : number);
+      case Tagged(String tag, Object form) -> write(form, out);
+      case Collection<?> elements -> {
+        out.writeStartArray();
+        elements.forEach(element -> write(element, out));
+        out.writeEndArray();
+      }
+      case Map<?, ?> map -> {
+        out.writeStartObject();
+        map.forEach((key, element) -> write(element, out.writeName(textOf(key))));
+        out.writeEndObject();
+      }
+      default -> out.writeString(textOf(value));
+    }
   }
 
   private static String textOf(@Nullable Object value) {

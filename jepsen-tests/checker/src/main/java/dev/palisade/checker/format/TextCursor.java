@@ -6,7 +6,7 @@ import dev.palisade.checker.history.MalformedHistoryException;
 final class TextCursor {
   private static final char END = '\uffff';
 
-  private static final int MOST_DEPTH = 200;
+  static final int MOST_DEPTH = 200;
 
   private final String text;
   private int at;

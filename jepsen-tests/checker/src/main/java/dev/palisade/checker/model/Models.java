@@ -57,16 +57,6 @@ public final class Models {
      */
     public static final Parameters STANDARD =
         new Parameters(null, NilRead.UNSPECIFIED, FailedCas.DROPPED, 1);
-
-    /**
-     * Parameters that leave the meaning of a read of null unspecified.
-     *
-     * @deprecated use the constructor that also takes {@code nilRead}
-     */
-    @Deprecated
-    public Parameters(@Nullable Object initialValue, FailedCas failedCas, int permits) {
-      this(initialValue, NilRead.UNSPECIFIED, failedCas, permits);
-    }
   }
 
   private record Maker(Function<Parameters, Model<?>> make, Set<Parameter> knows) {

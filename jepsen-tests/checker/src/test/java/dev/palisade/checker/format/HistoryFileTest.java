@@ -40,7 +40,8 @@ class HistoryFileTest {
     assertRefused("process,type,f\n0,invoke,read", "line 1: unknown format");
     assertRefused(" \n", "the file is empty");
     assertRefused("[" + INVOKE + ",\n" + OK, "line 2: the file ends in the middle");
-    assertRefused("[" + INVOKE + "\n" + OK + "]", "line 2: expected ','");
+    assertRefused(
+        "[" + INVOKE + "\n" + OK + "]", "line 2: invalid JSON: Unexpected character ('{'");
     assertRefused("[" + INVOKE + ",\n\n" + INVOKE + "]", "line 3: ");
     assertRefused("[" + INVOKE + "]\n[" + OK + "]", "line 2: unexpected text after the array");
   }

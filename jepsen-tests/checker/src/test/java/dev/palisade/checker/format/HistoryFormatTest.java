@@ -210,9 +210,9 @@ class HistoryFormatTest {
       quoteCharacter = '`',
       value = {
         "{\"process\":0,                                      | ends in the middle",
-        "{\"process\":0} x                                    | follows the value",
-        "{process:0}                                          | expected a string",
-        "{\"process\":zero}                                   | is not a number",
+        "{\"process\":0} 1                                    | follows the value",
+        "{process:0}                                          | to start property name",
+        "{\"process\":zero}                                   | Unrecognized token",
         "[1,2]                                                | expected an event",
       })
   void linesThatAreNotJsonAreRefused(String text, String reason) {

@@ -1,11 +1,11 @@
 package dev.palisade.cli.chaos;
 
 import dev.palisade.cli.output.Json;
-import dev.palisade.harness.etcd.EtcdSystem;
 import dev.palisade.harness.fault.Conditions;
 import dev.palisade.harness.fault.Environment;
 import dev.palisade.harness.fault.Fault;
 import dev.palisade.harness.fault.Faults;
+import dev.palisade.harness.internal.etcd.EtcdSystem;
 import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.net.Nets;
 import dev.palisade.harness.workload.Workload;

@@ -3,7 +3,7 @@ package dev.palisade.cli.compare;
 import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.rig.TemporaryFolder;
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

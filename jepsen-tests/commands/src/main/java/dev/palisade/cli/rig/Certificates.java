@@ -2,7 +2,7 @@ package dev.palisade.cli.rig;
 
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.harness.cluster.NodePlan;
-import dev.palisade.tls.issue.CertificateFolder;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

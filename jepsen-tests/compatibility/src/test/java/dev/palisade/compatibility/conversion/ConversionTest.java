@@ -99,8 +99,14 @@ class ConversionTest {
     List<Node> nodes = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       nodes.add(start(work.resolve("new"), clusterId(old), id, 3));
-      assertThat(nodes.getLast().contents()).isEqualTo(recorded("cluster"));
     }
+    for (Node node : nodes) {
+      assertThat(node.contents()).isEqualTo(recorded("cluster"));
+    }
+    // The revisions have a gap at the raise of the feature level.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> nodes.getFirst().status().getRevision() > 1L << 32);
     long revision = nodes.getFirst().status().getRevision();
     assertThat(succeeds("put", "next", "1", "--endpoints", endpoints(3), "--timeout", "60s"))
         .contains("revision " + (revision + 1));
@@ -118,6 +124,7 @@ class ConversionTest {
         "convert", data(old, deposed), data(old, other), "--to", "new", "--members", members(3));
 
     Node node = start(work.resolve("new"), clusterId(old), absent, 3);
+    start(work.resolve("new"), clusterId(old), other, 3);
     assertThat(node.contents()).isEqualTo(recorded("cluster")).doesNotContain("never committed");
   }
 
@@ -148,6 +155,7 @@ class ConversionTest {
     succeeds("convert", old.toString(), "--to", "new", "--members", members(3));
 
     Node node = start(work.resolve("new"), clusterId(old), 1, 3);
+    start(work.resolve("new"), clusterId(old), 2, 3);
     assertThat(node.contents()).isEqualTo(recorded("cluster"));
   }
 

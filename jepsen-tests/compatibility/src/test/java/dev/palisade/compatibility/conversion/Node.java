@@ -1,5 +1,7 @@
 package dev.palisade.compatibility.conversion;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.FencesGrpc;
@@ -17,6 +19,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -59,6 +62,10 @@ final class Node implements AutoCloseable {
 
   /** All that the node holds, as text: its keys at each revision and time, and its fences. */
   String contents() {
+    await("a majority has raised the feature level")
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+        .untilAsserted(() -> kv().range(everything().setCountOnly(true).build()));
     StatusResponse status = status();
     List<String> lines = new ArrayList<>();
     TreeSet<Long> times = new TreeSet<>();

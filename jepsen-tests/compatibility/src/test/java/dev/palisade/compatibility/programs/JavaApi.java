@@ -17,6 +17,7 @@ import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -35,8 +36,6 @@ import java.util.stream.Stream;
  */
 record JavaApi(Map<String, Signatures> artifacts) {
   private static final String SUFFIX = ".jar.gz";
-
-  private static final String GENERATED = "dev.palisade.proto.";
 
   /** The major version of a class file is this much larger than the version of its Java. */
   private static final int CLASS_FILE_OFFSET = 44;
@@ -71,9 +70,11 @@ record JavaApi(Map<String, Signatures> artifacts) {
   /**
    * What breaks for programs of this version when they get a later one, one line for each.
    *
+   * @param shown the types that count; see {@link ShownTypes}
    * @param scratch an empty folder
    */
-  SortedSet<String> breaksIn(JavaApi later, Path scratch) throws IOException {
+  SortedSet<String> breaksIn(JavaApi later, Collection<String> shown, Path scratch)
+      throws IOException {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
@@ -99,27 +100,12 @@ record JavaApi(Map<String, Signatures> artifacts) {
       JApiCmpArchive changedFrom = archive(id, before.affectedBy(after));
       JApiCmpArchive changedTo = archive(id, after.affectedBy(before));
       for (JApiClass type : new JarArchiveComparator(options).compare(changedFrom, changedTo)) {
-        breaksOf(type, before, after).forEach(each -> breaks.add(id + ": " + each));
+        if (shown.contains(type.getFullyQualifiedName())) {
+          breaksOf(type, before, after).forEach(each -> breaks.add(id + ": " + each));
+        }
       }
     }
     return breaks;
-  }
-
-  /**
-   * The hand-written types that this version offers and an earlier one did not. The {@code .proto}
-   * files decide about the generated ones, and the shaded jar also holds those of other projects.
-   */
-  SortedSet<String> typesAddedSince(JavaApi earlier) {
-    SortedSet<String> added = offeredTypes();
-    added.removeAll(earlier.offeredTypes());
-    added.removeIf(type -> !type.startsWith("dev.palisade.") || type.startsWith(GENERATED));
-    return added;
-  }
-
-  private SortedSet<String> offeredTypes() {
-    return artifacts.values().stream()
-        .flatMap(Signatures::offered)
-        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private List<String> classPath(Path folder) throws IOException {

@@ -6,6 +6,7 @@ import com.google.protobuf.MessageOrBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,8 +70,21 @@ class JavaApiTest {
 
   @Test
   void internalPackagesMayChange() throws IOException {
-    String engine = "dev.palisade.client.engine";
+    String engine = "dev.palisade.client.internal.engine";
     assertThat(breaks(api(engine, "enum A { X }", 17), api(engine, "class A {}", 17))).isEmpty();
+  }
+
+  @Test
+  void aTypeCountsOnlyIfTheManualShowsIt() throws IOException {
+    String types = "class A { public B b() { return null; } public class Inner {} } ";
+    JavaApi before = api("dev.palisade.p", types + "class B {}", 17);
+    Collection<Signatures> libraries = before.artifacts().values();
+
+    assertThat(ShownTypes.in(libraries, Set.of("A")))
+        .containsExactly("dev.palisade.p.A", "dev.palisade.p.A$Inner");
+    assertThat(ShownTypes.in(libraries, Set.of("Other"))).isEmpty();
+    assertThat(before.breaksIn(api("dev.palisade.p", "class A {}", 17), Set.of(), folder))
+        .isEmpty();
   }
 
   @Test
@@ -97,7 +111,9 @@ class JavaApiTest {
   /** The earlier version goes through its record, as that of a release does. */
   private Set<String> breaks(JavaApi before, JavaApi after) throws IOException {
     before.write(folder.resolve("record"));
-    return JavaApi.read(folder.resolve("record")).breaksIn(after, folder);
+    JavaApi recorded = JavaApi.read(folder.resolve("record"));
+    return recorded.breaksIn(
+        after, ShownTypes.in(recorded.artifacts().values(), Set.of("A")), folder);
   }
 
   /** Compiles a public type A into an artifact named library. */

@@ -39,18 +39,7 @@ class ProgramsIT {
   void javaProgramsStillLinkAndCompile(@TempDir Path scratch) throws IOException {
     JavaApi earlier = JavaApi.read(programs().resolve(JAVA));
     assertThat(earlier.artifacts()).isNotEmpty();
-    assertOnlyListed(JAVA, earlier.breaksIn(libraries, scratch));
-  }
-
-  @Test
-  void everyNewPublicTypeIsMeantToBePromised() throws IOException {
-    Path list = Path.of("unreleased/public-types.txt");
-    JavaApi newest = JavaApi.read(programs().resolve(JAVA));
-
-    assertThat(libraries.typesAddedSince(newest))
-        .as("new public types; list each in %s, or move it to an internal package", list)
-        .containsExactlyInAnyOrderElementsOf(
-            Files.readAllLines(list).stream().filter(line -> !line.startsWith("#")).toList());
+    assertOnlyListed(JAVA, earlier.breaksIn(libraries, ShownTypes.read(programs()), scratch));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -87,14 +76,6 @@ class ProgramsIT {
     assertThat(TODAY.inPom(MODULE, "dependencies/dependency/artifactId"))
         .as("dependencies in %s/pom.xml", MODULE)
         .containsAll(TODAY.offeredArtifacts());
-  }
-
-  @Test
-  void theEarlierNameOfTheClientLeadsToTheClient() throws IOException {
-    String module = TODAY.module("palisade-kvstore-client");
-    assertThat(TODAY.inPom(module, "distributionManagement/relocation/artifactId"))
-        .containsExactly("palisade-client");
-    assertThat(TODAY.inPom(module, "properties/module.internal")).doesNotContain("true");
   }
 
   private static void assertFactsHold(String file, Facts today) throws IOException {

@@ -15,7 +15,10 @@ public final class RecordPrograms {
     }
     Checkout release = new Checkout(Path.of(args[0]).toAbsolutePath());
     Path into = Files.createDirectory(Path.of(args[1]));
-    JavaApi.of(release).write(into.resolve("java"));
+    JavaApi java = JavaApi.of(release);
+    java.write(into.resolve("java"));
+    ShownTypes.write(
+        ShownTypes.in(java.artifacts().values(), ShownTypes.wordsOf(release.root())), into);
     Path scratch = Path.of(args[2]).toAbsolutePath();
     Description.write(release, into, scratch);
     Path objects = into.resolve(ChartFacts.OBJECTS);

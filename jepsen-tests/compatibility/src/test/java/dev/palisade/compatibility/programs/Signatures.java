@@ -27,8 +27,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -48,8 +48,6 @@ import java.util.zip.ZipOutputStream;
  * class. {@code gunzip} and {@code javap} show it. The same library always gives the same jar.
  */
 final class Signatures {
-  private static final Set<String> INTERNAL_PACKAGES =
-      Set.of("dev.palisade.client.engine", "dev.palisade.client.transport");
   private static final String CLASS = ".class";
   private static final LocalDateTime FIXED_TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
   private static final ClassFile FORMAT =
@@ -136,6 +134,11 @@ final class Signatures {
         .map(ClassEntry::asInternalName);
   }
 
+  /** The class file of a type that it offers. */
+  byte[] bytesOf(String type) {
+    return Objects.requireNonNull(classes.get(type.replace('.', '/')));
+  }
+
   /** The class with this name, which may contain dots or slashes. */
   Optional<ClassModel> find(String type) {
     return Optional.ofNullable(classes.get(type.replace('.', '/'))).map(FORMAT::parse);
@@ -162,9 +165,7 @@ final class Signatures {
   }
 
   private static boolean isInternal(String packageName) {
-    return INTERNAL_PACKAGES.contains(packageName)
-        || packageName.endsWith(".internal")
-        || packageName.startsWith("dev.palisade.shaded.");
+    return (packageName + ".").matches(".*\\.(internal|shaded)\\..*");
   }
 
   /** Public types inherit members from supertypes that are not public, so these stay too. */

@@ -14,7 +14,7 @@ import dev.palisade.client.Txn;
 import dev.palisade.client.TxnStep;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.harness.net.ReplyLosingRelay;
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

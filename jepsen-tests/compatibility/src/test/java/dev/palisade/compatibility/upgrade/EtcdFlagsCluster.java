@@ -6,7 +6,7 @@ import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
-import dev.palisade.processes.ProcessIdentity;
+import dev.palisade.internal.processes.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.palisade.compatibility.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeClientBuilder;
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,17 @@ record Release(String name) {
     return new Release(NewestRelease.folder().getFileName().toString());
   }
 
+  /** The releases whose clusters stop for an upgrade, and need no conversion. */
+  static List<Release> older() throws IOException {
+    try (Stream<Path> all = Files.list(RELEASED)) {
+      return all.filter(folder -> Files.isDirectory(folder.resolve("stored")))
+          .sorted()
+          .map(folder -> new Release(folder.getFileName().toString()))
+          .filter(Predicate.not(newest()::equals))
+          .toList();
+    }
+  }
+
   /**
    * Its program: {@code lib} has the jars, {@code native} has RocksDB. Skips the calling test if
    * the program must be built and the history lacks its commit.
@@ -51,6 +63,10 @@ record Release(String name) {
     if (!Files.isDirectory(home)) {
       assumeInHistory(commit);
       build(commit, home);
+    }
+    Path server = home.resolve("lib/palisade-cli-server.jar");
+    if (!Files.exists(server)) { // 0.1.0 has only the jar of the command, which names all others.
+      Files.copy(home.resolve("lib/palisade-cli.jar"), server);
     }
     return home;
   }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.NodeStatus.ComparedStates;
 import dev.palisade.client.Nodes;
+import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.StateHash;
 import dev.palisade.raft.FeatureLevel;
@@ -45,6 +46,36 @@ class RollingUpgradeIT {
     try (MixedCluster cluster =
         new EtcdFlagsCluster(NODES.size(), ArchivedMoments.settings(folder))) {
       upgradeUnderLoad(cluster, folder);
+    }
+  }
+
+  /** The release stays at the first level then, at which today's nodes serve nothing. */
+  @Test
+  @Timeout(3_600)
+  void aClusterWhoseThirdFounderNeverStartedIsUpgradedUnderLoad() throws Exception {
+    Path earlier = Release.newest().home();
+    try (MixedCluster cluster = new MixedCluster(NODES.size());
+        PalisadeClient client = cluster.client().build()) {
+      cluster.start(1, earlier);
+      cluster.start(2, earlier);
+      try (Load load = new Load(client, client.fences().grant("app/owner", "worker"))) {
+        load.awaitProgress();
+        assertThat(client.status(cluster.endpoint(1)).featureLevel())
+            .isEqualTo(FeatureLevel.OLDEST);
+        for (int node = 1; node <= 2; node++) {
+          cluster.stop(node);
+          cluster.start(node, TODAY);
+          load.awaitProgress();
+        }
+        assertThat(client.status(cluster.endpoint(2)).featureLevel())
+            .isEqualTo(FeatureLevel.BASELINE);
+
+        cluster.start(3, TODAY);
+        Operator.eventually("the newest level")
+            .until(
+                () -> client.status(cluster.endpoint(3)).featureLevel() == FeatureLevel.newest());
+        load.stopAndCheck();
+      }
     }
   }
 

@@ -5,7 +5,7 @@ import static dev.palisade.compatibility.upgrade.MixedCluster.TODAY;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.palisade.harness.cluster;
 
-import dev.palisade.processes.ProcessIdentity;
-import dev.palisade.processes.ProcessIdentity.Life;
+import dev.palisade.internal.processes.ProcessIdentity;
+import dev.palisade.internal.processes.ProcessIdentity.Life;
 import java.io.IOException;
 
 /**

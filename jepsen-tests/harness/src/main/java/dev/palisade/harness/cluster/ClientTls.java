@@ -3,7 +3,7 @@ package dev.palisade.harness.cluster;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.harness.net.Address;
-import dev.palisade.tls.Tls;
+import dev.palisade.internal.tls.Tls;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;

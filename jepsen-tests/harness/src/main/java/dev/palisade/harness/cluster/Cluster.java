@@ -138,14 +138,6 @@ public final class Cluster implements AutoCloseable {
     net.setListener(listener);
   }
 
-  /**
-   * @deprecated renamed to {@link #setCutListener}
-   */
-  @Deprecated
-  public void tellCuts(CutListener listener) {
-    setCutListener(listener);
-  }
-
   /** The libraries that its nodes were started with. */
   public Set<Preload> preloads() {
     return preloads;
@@ -159,14 +151,6 @@ public final class Cluster implements AutoCloseable {
   /** Numbers of all nodes that can ever be members, ascending from 1. */
   public List<Integer> slots() {
     return slots.all();
-  }
-
-  /**
-   * @deprecated renamed to {@link #slots}
-   */
-  @Deprecated
-  public List<Integer> places() {
-    return slots();
   }
 
   /** Changes the membership; empty if this system does not support that. */
@@ -324,14 +308,6 @@ public final class Cluster implements AutoCloseable {
       }
     }
     return ended;
-  }
-
-  /**
-   * @deprecated renamed to {@link #unexpectedExits}
-   */
-  @Deprecated
-  public List<String> endedOfThemselves() {
-    return unexpectedExits();
   }
 
   /** Starts every node that is down and resumes every paused one; returns those nodes. */

@@ -1,6 +1,6 @@
 package dev.palisade.harness.cluster;
 
-import dev.palisade.processes.Signal;
+import dev.palisade.internal.processes.Signal;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -18,14 +18,6 @@ public final class Libraries {
     return Signal.isLinux()
         ? HERE.unavailableReason(preload)
         : Optional.of("libraries are preloaded on Linux only");
-  }
-
-  /**
-   * @deprecated renamed to {@link #unavailableReason}
-   */
-  @Deprecated
-  public static Optional<String> whyNotHere(Preload preload) {
-    return unavailableReason(preload);
   }
 
   /**

@@ -35,14 +35,6 @@ public final class Members {
     listener = hearing;
   }
 
-  /**
-   * @deprecated renamed to {@link #setListener}
-   */
-  @Deprecated
-  public void tell(MembersListener hearing) {
-    setListener(hearing);
-  }
-
   /** Makes a node a member, empty and with an id that was never used. */
   public synchronized void admit(int node) {
     changing();

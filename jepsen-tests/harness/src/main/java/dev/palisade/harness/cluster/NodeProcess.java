@@ -1,6 +1,6 @@
 package dev.palisade.harness.cluster;
 
-import dev.palisade.processes.ExitReason;
+import dev.palisade.internal.processes.ExitReason;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

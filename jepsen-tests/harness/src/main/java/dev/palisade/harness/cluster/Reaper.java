@@ -1,6 +1,6 @@
 package dev.palisade.harness.cluster;
 
-import dev.palisade.processes.ProcessIdentity;
+import dev.palisade.internal.processes.ProcessIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;

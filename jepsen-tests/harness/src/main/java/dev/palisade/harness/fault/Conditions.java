@@ -10,7 +10,7 @@ import dev.palisade.harness.net.Address;
 import dev.palisade.harness.net.Commands;
 import dev.palisade.harness.net.Impairment;
 import dev.palisade.harness.net.Link;
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package dev.palisade.harness.fault;
 
-import dev.palisade.tls.TlsFolder;
+import dev.palisade.internal.tls.TlsFolder;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;

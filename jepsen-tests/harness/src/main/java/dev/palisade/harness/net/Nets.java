@@ -16,14 +16,6 @@ public final class Nets {
   }
 
   /**
-   * @deprecated renamed to {@link #unavailableReason}
-   */
-  @Deprecated
-  public static Optional<String> whyNotHere(NetKind kind) {
-    return unavailableReason(kind);
-  }
-
-  /**
    * Why a kind of network can neither reset connections nor leave them half open here, and what to
    * do; empty if it can.
    */
@@ -32,14 +24,6 @@ public final class Nets {
       case PROXY -> Optional.empty();
       case NETNS -> EndedConnection.unavailableReason();
     };
-  }
-
-  /**
-   * @deprecated renamed to {@link #resetUnavailableReason}
-   */
-  @Deprecated
-  public static Optional<String> whyNotReset(NetKind kind) {
-    return resetUnavailableReason(kind);
   }
 
   /**

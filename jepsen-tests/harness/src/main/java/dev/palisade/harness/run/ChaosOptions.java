@@ -55,41 +55,6 @@ public record ChaosOptions(
   }
 
   /**
-   * Options of a run whose faults may begin at once.
-   *
-   * @deprecated use the constructor that also takes {@code calm}
-   */
-  @Deprecated
-  public ChaosOptions(
-      int nodes,
-      NetKind net,
-      String nemesis,
-      Duration duration,
-      long seed,
-      int workers,
-      double perSecond,
-      Path store,
-      boolean keep,
-      Duration checkBudget,
-      String command,
-      String version) {
-    this(
-        nodes,
-        net,
-        nemesis,
-        duration,
-        Duration.ZERO,
-        seed,
-        workers,
-        perSecond,
-        store,
-        keep,
-        checkBudget,
-        command,
-        version);
-  }
-
-  /**
    * Defaults: partitions, kills and pauses for one minute, ten workers, a random seed.
    *
    * @param store the parent directory; the run gets its own directory in it

@@ -1,10 +1,10 @@
 package dev.palisade.harness.run;
 
 import dev.palisade.harness.client.Target;
-import dev.palisade.harness.etcd.grpc.GrpcClients;
 import dev.palisade.harness.fault.Condition;
 import dev.palisade.harness.fault.Environment;
 import dev.palisade.harness.fault.FaultPlan;
+import dev.palisade.harness.internal.etcd.grpc.GrpcClients;
 import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.workload.SetWorkload;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.palisade.harness.run;
 
-import dev.palisade.harness.etcd.grpc.GrpcClients;
+import dev.palisade.harness.internal.etcd.grpc.GrpcClients;
 import dev.palisade.harness.json.JsonFields;
 import java.util.Locale;
 import java.util.Map;

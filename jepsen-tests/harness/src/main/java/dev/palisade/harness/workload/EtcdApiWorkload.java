@@ -4,7 +4,7 @@ import dev.palisade.checker.history.History;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
-import dev.palisade.harness.revision.RevisionChecks;
+import dev.palisade.harness.internal.revision.RevisionChecks;
 import dev.palisade.harness.verdict.CheckResult;
 import dev.palisade.harness.verdict.Judging;
 import java.io.IOException;

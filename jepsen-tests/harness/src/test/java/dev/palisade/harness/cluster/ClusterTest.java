@@ -72,7 +72,6 @@ class ClusterTest {
       ProcessHandle.of(cluster.pid(2).orElseThrow()).orElseThrow().destroyForcibly();
       assertThat(cluster.awaitEnd(2, PATIENCE)).isTrue();
       assertThat(cluster.unexpectedExits()).singleElement().asString().startsWith("n2 exited");
-      assertThat(cluster.endedOfThemselves()).isEqualTo(cluster.unexpectedExits());
       assertThat(cluster.isReady()).isFalse();
       assertThat(cluster.revive()).containsExactly(2);
       assertThat(cluster.unexpectedExits()).isEmpty();

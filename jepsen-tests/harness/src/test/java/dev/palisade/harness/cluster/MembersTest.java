@@ -56,7 +56,7 @@ class MembersTest {
   void aJoiningNodeIsStartedAndEventuallyGetsAVote() throws Exception {
     assertThat(cluster().nodes()).containsExactly(1, 2);
     assertThat(cluster().slots()).containsExactly(1, 2, 3);
-    assertThat(cluster().places()).containsExactly(1, 2, 3);
+    assertThat(cluster().slots()).containsExactly(1, 2, 3);
     assertThat(cluster().start(3)).as("not yet a member").isFalse();
     members().admit(3);
     assertThat(members().isSettled()).isFalse();

@@ -223,7 +223,13 @@ public final class NaiveModel {
     Request.Once once = request.once();
     boolean isUnknown =
         request.command().featureLevel() > Math.max(featureLevel, FeatureLevel.DRAINING);
-    if (Limits.check(request, RequestLimits.atLevel(featureLevel)) != null || isUnknown) {
+    if (Limits.check(
+                request,
+                featureLevel >= FeatureLevel.ANY_SIZE
+                    ? RequestLimits.CEILING
+                    : RequestLimits.ORIGINAL)
+            != null
+        || isUnknown) {
       return new Invalid("");
     }
     leaveGapBefore(request.command());

@@ -5,13 +5,9 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
-import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.log.format.MembershipCodec;
-import dev.palisade.raft.replica.Replica;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.SimNode;
-import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
 /** Keeps {@link Oracle#ANY_NODE} for one stream, at the moments when its node acts. */
@@ -26,27 +22,9 @@ final class AnyNodeCheck {
   }
 
   void takes(OperationBatch batch) {
-    if (!batch.getRedirect() && isAtLevel()) {
+    if (!batch.getRedirect()) {
       batch.getOperationsList().forEach(operation -> open.add(operation.getId()));
     }
-  }
-
-  /**
-   * A level that is only in the log may be undone, and a restored state keeps that of its backup.
-   * So only the configuration that the state has applied counts; that of a snapshot counts once the
-   * snapshot has replaced the log too.
-   */
-  private boolean isAtLevel() {
-    KvStateMachine machine = node.machine();
-    Replica<?> replica = node.replica();
-    if (machine == null
-        || replica == null
-        || replica.status().commitIndex() < machine.appliedIndex()) {
-      return false;
-    }
-    byte[] applied = machine.membership();
-    return applied != null
-        && MembershipCodec.decode(ByteBuffer.wrap(applied)).featureLevel() >= FeatureLevel.ANY_NODE;
   }
 
   void sends(Result result) {

@@ -1,7 +1,7 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.ClockReading;
-import dev.palisade.client.engine.Timers;
+import dev.palisade.client.internal.engine.ClockReading;
+import dev.palisade.client.internal.engine.Timers;
 import dev.palisade.sim.world.Scheduler;
 import dev.palisade.sim.world.SimClock;
 import java.util.ArrayDeque;

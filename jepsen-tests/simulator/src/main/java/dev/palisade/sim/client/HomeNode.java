@@ -1,8 +1,6 @@
 package dev.palisade.sim.client;
 
 import dev.palisade.proto.kv.StatusResponse;
-import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.Membership;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -31,10 +29,6 @@ final class HomeNode {
 
   /** The status of a node as the client gets it. */
   StatusResponse shown(StatusResponse status) {
-    Membership applied = world.oracles().applied().membership();
-    if (applied == null || applied.featureLevel() < FeatureLevel.ANY_NODE) {
-      return status;
-    }
     List<SimNode> candidates = world.survivors().stream().filter(SimNode::isRunning).toList();
     if (!candidates.isEmpty() && (home == null || !candidates.contains(home))) {
       home = rng.pick(candidates);

@@ -1,8 +1,8 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.sim.world.Rng;

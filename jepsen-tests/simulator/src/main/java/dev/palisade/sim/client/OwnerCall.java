@@ -1,6 +1,6 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.Call;
+import dev.palisade.client.internal.engine.Call;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;

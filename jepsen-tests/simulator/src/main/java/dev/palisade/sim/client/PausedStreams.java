@@ -1,7 +1,7 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.OperationStream;
-import dev.palisade.client.engine.Streams;
+import dev.palisade.client.internal.engine.OperationStream;
+import dev.palisade.client.internal.engine.Streams;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.ResultBatch;
 import dev.palisade.proto.kv.StatusResponse;

@@ -1,11 +1,10 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.Ownership;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.ClockReading;
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.client.engine.Platform;
-import dev.palisade.raft.FeatureLevel;
+import dev.palisade.client.SimulatedClient;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.ClockReading;
+import dev.palisade.client.internal.engine.EngineSettings;
+import dev.palisade.client.internal.engine.Platform;
 import dev.palisade.sim.oracle.Claims;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -34,7 +33,7 @@ final class SimApplication implements Platform {
   private final Rng rng;
   private final MachineFaults faults;
   private final ClientMachine machine;
-  private final Ownership client;
+  private final SimulatedClient client;
   private long resumedNanos;
   private boolean isStopping;
 
@@ -45,7 +44,8 @@ final class SimApplication implements Platform {
     faults = new MachineFaults(world, name, rng, this::resumed);
     machine = faults.machine();
     resumedNanos = machine.nanoTime();
-    client = new Ownership(connect(SESSION_MILLIS, counts), connect(0, counts), this, TIMEOUT);
+    client =
+        new SimulatedClient(connect(SESSION_MILLIS, counts), connect(0, counts), this, TIMEOUT);
     faults.start(FAULT_EVERY_MILLIS);
   }
 
@@ -73,17 +73,12 @@ final class SimApplication implements Platform {
     return rng;
   }
 
-  Ownership client() {
+  SimulatedClient client() {
     return client;
   }
 
   Claims claims() {
     return world.oracles().applied().claims();
-  }
-
-  /** Under some seeds, the nodes run an old program to the end. */
-  boolean hasWholeTransactions() {
-    return world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE;
   }
 
   void note(String what) {

@@ -1,6 +1,6 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.ChangeStream;
+import dev.palisade.client.internal.engine.ChangeStream;
 import dev.palisade.kv.edge.watch.EventEncoding;
 import dev.palisade.kv.edge.watch.WatchSink;
 import dev.palisade.kv.edge.watch.WatchStream;

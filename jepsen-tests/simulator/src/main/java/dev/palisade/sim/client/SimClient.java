@@ -1,8 +1,7 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.raft.FeatureLevel;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.sim.client.SimCall.Ending;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -128,9 +127,7 @@ public final class SimClient {
   }
 
   private ClientOperation nextOperation() {
-    WholeOperations newer =
-        world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE ? whole : null;
-    return newer != null && rng.chance(0.5) ? newer.next() : generator.next();
+    return whole != null && rng.chance(0.5) ? whole.next() : generator.next();
   }
 
   private void replaceEngine() {

@@ -1,9 +1,9 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineThread;
-import dev.palisade.client.engine.Timers;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineThread;
+import dev.palisade.client.internal.engine.Timers;
 
 /** An engine whose turns are events of a simulated machine. Not thread-safe. */
 record SimEngineThread(ClientEngine engine, Timers timers) implements EngineThread {

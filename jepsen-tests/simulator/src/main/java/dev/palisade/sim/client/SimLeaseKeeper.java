@@ -1,12 +1,12 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.ClockReading;
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.client.engine.LeaseKeeper;
-import dev.palisade.client.engine.LeaseLoss;
-import dev.palisade.client.engine.LeaseWindow;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.ClockReading;
+import dev.palisade.client.internal.engine.EngineSettings;
+import dev.palisade.client.internal.engine.LeaseKeeper;
+import dev.palisade.client.internal.engine.LeaseLoss;
+import dev.palisade.client.internal.engine.LeaseWindow;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.sim.oracle.LeaseOracle;

@@ -1,9 +1,9 @@
 package dev.palisade.sim.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AwaitRequest;
 import dev.palisade.proto.kv.AwaitResponse;
@@ -16,7 +16,6 @@ import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.ReleaseRequest;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.oracle.LeaseOracle;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.World;
@@ -103,8 +102,7 @@ public final class SimLockUser {
 
   /** Any number, so also negative or above all later ids of the store; 0 lets the store choose. */
   private long nextLeaseId() {
-    boolean may = choosesIds && world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE;
-    return may && rng.chance(0.5) ? rng.next() : 0;
+    return choosesIds && rng.chance(0.5) ? rng.next() : 0;
   }
 
   /** Takes a lease soon. */

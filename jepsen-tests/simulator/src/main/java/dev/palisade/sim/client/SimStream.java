@@ -1,6 +1,6 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.OperationStream;
+import dev.palisade.client.internal.engine.OperationStream;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.ResultBatch;

@@ -1,6 +1,6 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.Timers;
+import dev.palisade.client.internal.engine.Timers;
 import dev.palisade.sim.world.Scheduler;
 
 /** Simulated time for a client. */

@@ -1,11 +1,11 @@
 package dev.palisade.sim.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.EngineThread;
-import dev.palisade.client.engine.KeyTree;
-import dev.palisade.client.engine.ViewKeeper;
-import dev.palisade.client.engine.ViewState;
-import dev.palisade.client.engine.WatchEngine;
+import dev.palisade.client.internal.engine.EngineThread;
+import dev.palisade.client.internal.engine.KeyTree;
+import dev.palisade.client.internal.engine.ViewKeeper;
+import dev.palisade.client.internal.engine.ViewState;
+import dev.palisade.client.internal.engine.WatchEngine;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.KeyValue;

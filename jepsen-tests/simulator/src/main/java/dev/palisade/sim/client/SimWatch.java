@@ -1,8 +1,8 @@
 package dev.palisade.sim.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.WatchCall;
-import dev.palisade.client.engine.WatchEngine;
+import dev.palisade.client.internal.engine.WatchCall;
+import dev.palisade.client.internal.engine.WatchEngine;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.WatchEvent;

@@ -1,8 +1,8 @@
 package dev.palisade.sim.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.client.engine.WatchEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
+import dev.palisade.client.internal.engine.WatchEngine;
 import dev.palisade.proto.kv.WatchStart;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;

@@ -56,10 +56,6 @@ final class SimWorker {
     void begin() {
       AcquireOptions options =
           AcquireOptions.ttl(ttl).wait(Duration.ofMillis(waitMillis)).holder(application.name());
-      if (takesEtcdLock && !application.hasWholeTransactions()) {
-        finishOrGoOn();
-        return;
-      }
       if (takesEtcdLock) {
         acquire(Claims.ETCD_LOCK, options.etcd(), Claims.WHOLE);
         return;

@@ -1,10 +1,10 @@
 package dev.palisade.sim.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.client.engine.EngineThread;
-import dev.palisade.client.engine.WatchEngine;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
+import dev.palisade.client.internal.engine.EngineThread;
+import dev.palisade.client.internal.engine.WatchEngine;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.TxnRequest;

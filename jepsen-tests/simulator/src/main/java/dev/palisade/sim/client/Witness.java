@@ -1,7 +1,7 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.sim.client.SimCall.Ending;

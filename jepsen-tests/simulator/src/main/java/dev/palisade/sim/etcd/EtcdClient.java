@@ -40,11 +40,6 @@ final class EtcdClient {
     return workload;
   }
 
-  /** Whether its next call gets the guarantees that older releases lack. */
-  boolean hasOneTransaction() {
-    return workload.hasOneTransaction(node);
-  }
-
   /** The setting of the node that gets its next call. */
   int maxTxnOps() {
     return node.maxTxnOps();

@@ -369,16 +369,15 @@ final class KeyUser {
     if (getsFence) {
       txn.addSuccess(0, get).addFailure(get);
     }
-    boolean isOneStep = client.hasOneTransaction();
     releases.forEach(token -> txn.addSuccess(Messages.delete(FenceKeys.PREFIX + token.fence())));
     AtomicCalls calls = workload.history().calls();
-    calls.sent(new AtomicCalls.Intent(value, puts, deletions, isOneStep ? releases : List.of()));
+    calls.sent(new AtomicCalls.Intent(value, puts, deletions, releases));
     client.call(
         KVGrpc.getTxnMethod(),
         txn.build(),
         client.anyTokens(),
         answer -> {
-          if (getsFence && isOneStep) {
+          if (getsFence) {
             requireOneMoment(evidence, answer);
           }
           if (answer.getSucceeded()) {

@@ -1,8 +1,8 @@
 package dev.palisade.sim.etcd;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

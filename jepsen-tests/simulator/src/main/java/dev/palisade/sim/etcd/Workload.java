@@ -1,14 +1,11 @@
 package dev.palisade.sim.etcd;
 
-import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.store.MemoryStore;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.oracle.KeyHistory;
 import dev.palisade.sim.oracle.OneNameOracle;
 import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.Rng;
-import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,14 +130,6 @@ public final class Workload {
 
   boolean isOver() {
     return isOver;
-  }
-
-  /** Whether the node knows that the cluster has left the rules of older releases behind. */
-  boolean hasOneTransaction(SimNode node) {
-    KvStateMachine state = node.machine();
-    return state != null
-        && state.featureLevel() >= FeatureLevel.ONE_TRANSACTION
-        && world.oracles().applied().featureLevel() >= FeatureLevel.ONE_TRANSACTION;
   }
 
   /** Each seed leaves some kinds of work out, because they may hide the effects of others. */

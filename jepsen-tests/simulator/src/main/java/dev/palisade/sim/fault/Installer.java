@@ -70,9 +70,9 @@ public final class Installer {
     }
   }
 
-  /** Whether the cluster has the level for named members, which needs no more than its majority. */
+  /** Whether the cluster has the baseline, which needs no more than its majority. */
   public boolean hasLevel() {
-    return applied().featureLevel() >= FeatureLevel.IN_PLACE;
+    return applied().featureLevel() >= FeatureLevel.BASELINE;
   }
 
   /** Starts the members that have never run, and returns whether all are as they were asked for. */

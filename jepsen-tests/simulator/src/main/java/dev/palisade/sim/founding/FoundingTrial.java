@@ -34,9 +34,6 @@ public final class FoundingTrial {
   final StaleNames names;
   final boolean needsAll;
 
-  /** Decides which hosts answer as a release that does not say who answers. */
-  final Rng releases;
-
   /** Null unless the cluster replaces lost members. */
   @Nullable Supplier<ArchiveCheck> backup;
 
@@ -55,7 +52,6 @@ public final class FoundingTrial {
     this.trace = trace;
     rng = Rng.of(seed, name);
     names = new StaleNames(scheduler, trace, Rng.of(seed, "names of " + name));
-    releases = Rng.of(seed, "releases of " + name);
     lastId = rng.pick(List.of(1, 2, 3, 3, 3, 4, 5));
     charter = new Charter(votersUpTo(lastId), "", rng.pick(List.of("", "data")));
     oracle = new FoundingOracle(charter);

@@ -35,7 +35,6 @@ final class Host {
 
   private final FoundingTrial trial;
   final MemberAddress address;
-  private final boolean answersAsOlderRelease;
 
   /** Its flags as a founder; null if they say that it joins. */
   private PeerState.@Nullable Founding flags;
@@ -58,7 +57,6 @@ final class Host {
   Host(FoundingTrial trial, MemberAddress address) {
     this.trial = trial;
     this.address = address;
-    answersAsOlderRelease = trial.releases.chance(0.2);
   }
 
   boolean hasNode() {
@@ -233,10 +231,8 @@ final class Host {
     if (state instanceof PeerState.Silent) {
       return Answer.failure(state);
     }
-    return answersAsOlderRelease
-        ? Answer.ofOlderRelease(state, address.peer())
-        : new Answer(
-            state, Sender.of(address.peer(), address, identity == null ? null : identity.self()));
+    return new Answer(
+        state, Sender.of(address.peer(), address, identity == null ? null : identity.self()));
   }
 
   private PeerState stateFor(Host caller) {

@@ -1,8 +1,8 @@
 package dev.palisade.sim.lasting;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.OwnerCall;
 import dev.palisade.sim.client.SimStreams;

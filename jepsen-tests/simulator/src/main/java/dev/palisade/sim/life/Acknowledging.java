@@ -7,7 +7,7 @@ import dev.palisade.proto.kv.Operation;
 enum Acknowledging {
   /** As today's client does. */
   PROMPTLY,
-  /** Only with its next mutation, as the client of release 0.1.0 does; so never while it idles. */
+  /** Only with its next mutation, as a simple client does; so never while it idles. */
   WITH_MUTATIONS,
   /** A faulty client. */
   NEVER;

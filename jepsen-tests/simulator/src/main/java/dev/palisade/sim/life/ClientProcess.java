@@ -1,9 +1,9 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.client.engine.Call;
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.client.engine.Timers;
+import dev.palisade.client.internal.engine.Call;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
+import dev.palisade.client.internal.engine.Timers;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;

@@ -1,7 +1,7 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.client.engine.OperationStream;
-import dev.palisade.client.engine.Streams;
+import dev.palisade.client.internal.engine.OperationStream;
+import dev.palisade.client.internal.engine.Streams;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.StatusResponse;
 import java.util.function.BooleanSupplier;

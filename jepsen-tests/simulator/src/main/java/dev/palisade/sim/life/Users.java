@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * The well-behaved clients. Residents stay, and idle between their jobs. Visitors do one job and
- * close, or vanish in the middle of it or after it. Half of each acknowledge their answers as the
- * client of release 0.1.0 does. Not thread-safe.
+ * close, or vanish in the middle of it or after it. Half of each acknowledge their answers as a
+ * simple client does. Not thread-safe.
  */
 public final class Users {
   private static final int RESIDENTS = 14;

@@ -1,7 +1,7 @@
 package dev.palisade.sim.mutant;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.ClientEngine;
+import dev.palisade.client.internal.engine.ClientEngine;
 import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.etcd.call.EtcdNode;

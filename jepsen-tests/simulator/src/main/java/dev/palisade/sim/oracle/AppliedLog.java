@@ -76,13 +76,13 @@ public final class AppliedLog {
 
   /** A program that supports this level has started on an empty log. */
   public void startedEmpty(int supportedLevel) {
-    levelOfFounders = Math.min(levelOfFounders, supportedLevel);
+    levelOfFounders = Math.min(levelOfFounders, Math.max(FeatureLevel.BASELINE, supportedLevel));
   }
 
   /** Makes this empty log that of a cluster that was restored from a backup of the old one. */
   public void continueFrom(AppliedLog old, long backupIndex) {
     entries.addAll(old.entries.subList(0, (int) backupIndex));
-    levelOfFounders = FeatureLevel.OLDEST;
+    levelOfFounders = FeatureLevel.BASELINE;
     judge = old.judge;
   }
 
@@ -221,14 +221,6 @@ public final class AppliedLog {
       membership = MembershipCodec.decode(entry.payload());
       evictions.applied(membership);
       members.applied(membership);
-    }
-    boolean isKnownToAll =
-        entry.kind() != EntryKind.STATE_MARK && entry.kind() != EntryKind.STATE_VERDICT
-            || membership != null && membership.featureLevel() >= FeatureLevel.STATE_COMPARISON;
-    if (!isKnownToAll) {
-      throw new Violation(
-          Oracle.FEATURE_LEVEL,
-          "%s applies a %s, which a member's program may not know".formatted(node, entry.kind()));
     }
     if (judge != null) {
       judge.accept(entry, outcome);

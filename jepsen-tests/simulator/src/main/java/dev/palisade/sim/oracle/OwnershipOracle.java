@@ -137,8 +137,7 @@ public final class OwnershipOracle {
 
   /**
    * The lock's own key if it has a lease; else the oldest key with a lease in its queue; else its
-   * own key; else the oldest key of a mutex whose name has further slashes at its end. Below
-   * feature level 5, it is the oldest of all.
+   * own key; else the oldest key of a mutex whose name has further slashes at its end.
    */
   private @Nullable Pair holderOf(String lock, Transition entry) {
     List<Pair> byAge =
@@ -146,9 +145,6 @@ public final class OwnershipOracle {
             .filter(pair -> isKeyOf(lock, pair.key()))
             .sorted(Comparator.comparingLong(Pair::createRevision))
             .toList();
-    if (!entry.hasOneTransaction()) {
-      return byAge.isEmpty() ? null : byAge.getFirst();
-    }
     Pair own = entry.before().get(lock);
     Pair holder =
         own != null && own.lease() != 0
@@ -157,7 +153,7 @@ public final class OwnershipOracle {
                 .filter(pair -> pair.lease() != 0 && pair.key().lastIndexOf('/') == lock.length())
                 .findFirst()
                 .orElse(own);
-    if (holder == null && entry.featureLevel() >= FeatureLevel.TRAILING_SLASH) {
+    if (holder == null) {
       holder =
           byAge.stream()
               .filter(

@@ -2,7 +2,6 @@ package dev.palisade.sim.oracle;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.raft.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +23,5 @@ record Transition(
     boolean beginsEpoch) {
   List<String> changedKeys() {
     return after.changedSince(before);
-  }
-
-  /** Below this level, a cluster keeps the rules of older releases, with their gaps. */
-  boolean hasOneTransaction() {
-    return featureLevel >= FeatureLevel.ONE_TRANSACTION;
   }
 }

@@ -1,7 +1,7 @@
 package dev.palisade.sim.storm;
 
-import dev.palisade.client.engine.ClientEngine;
-import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.internal.engine.ClientEngine;
+import dev.palisade.client.internal.engine.EngineSettings;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.SimStreams;

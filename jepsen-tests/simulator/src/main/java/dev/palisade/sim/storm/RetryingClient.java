@@ -1,6 +1,6 @@
 package dev.palisade.sim.storm;
 
-import dev.palisade.client.engine.OperationStream;
+import dev.palisade.client.internal.engine.OperationStream;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;

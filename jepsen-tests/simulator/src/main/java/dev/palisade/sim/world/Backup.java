@@ -35,7 +35,7 @@ public final class Backup {
     revision = summary.revision();
     MembershipRow membership = new MembershipRow(new StateHash(0, 0));
     membership.load(state);
-    featureLevel = membership.featureLevel();
+    featureLevel = membership.rules().level();
   }
 
   /** Copies the state of this node. */

@@ -1,6 +1,5 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.raft.EntryId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.sim.oracle.AppliedLog;
@@ -114,9 +113,7 @@ public final class OldCopy {
   private boolean shows(Message.Heartbeat heartbeat, Wal wal) {
     long index = heartbeat.commitIndex();
     return index > wal.entryIds().lastIndex()
-        || (heartbeat.acknowledged() instanceof EntryId last
-            && last.term() > 0
-            && lacks(wal, index));
+        || (heartbeat.acknowledged().term() > 0 && lacks(wal, index));
   }
 
   private boolean lacks(Wal wal, long index) {

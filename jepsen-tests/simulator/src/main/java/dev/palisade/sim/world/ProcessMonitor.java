@@ -1,7 +1,6 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.raft.Eviction;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -155,8 +154,7 @@ final class ProcessMonitor {
     World world = node.world();
     world.trace().note(node.id() + " replaces " + plan.dead() + " with " + plan.spare());
     silences.evicts(plan, world.scheduler().nowNanos());
-    boolean isLogged = plan.request().from().featureLevel() >= FeatureLevel.DRAINING;
-    world.change(node, replica, isLogged ? plan.request().with(plan.eviction()) : plan.request());
+    world.change(node, replica, plan.request().with(plan.eviction()));
   }
 
   /** Stands in for the fence command, which succeeds at once. Other callers cannot be asked. */

@@ -4,10 +4,7 @@ import dev.palisade.kv.edge.forward.Peers;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.proto.forward.Attempt;
 import dev.palisade.proto.forward.ForwardFrame;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
-import dev.palisade.sim.oracle.Oracle;
-import dev.palisade.sim.oracle.Violation;
 import java.util.TreeSet;
 
 /**
@@ -43,11 +40,6 @@ final class ProcessPeers implements Peers {
 
   @Override
   public void send(NodeId to, ForwardFrame frame) {
-    if (node.world().node(to).featureLevel() < FeatureLevel.ANY_NODE) {
-      throw new Violation(
-          Oracle.FEATURE_LEVEL,
-          "%s forwards calls to %s, whose program does not know them".formatted(node.id(), to));
-    }
     node.world().carry(node.id(), to, frame);
     if (rng.chance(FULL_CHANCE) && full.add(to)) {
       long fullNanos = rng.around(MEAN_FULL_NANOS);

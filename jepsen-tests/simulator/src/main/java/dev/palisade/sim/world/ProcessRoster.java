@@ -4,7 +4,6 @@ import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.roster.RosterKeeper;
@@ -15,8 +14,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production roster keeper of a process. An old program has none. Its draws are separate
- * from all others. Not thread-safe.
+ * Runs the production roster keeper of a process. Its draws are separate from all others. Not
+ * thread-safe.
  */
 final class ProcessRoster {
   private static final long TURN_NANOS = 100_000;
@@ -26,7 +25,7 @@ final class ProcessRoster {
   private final World world;
   private final Rng rng;
   private final Alarm alarm;
-  private final @Nullable RosterKeeper keeper;
+  private final RosterKeeper keeper;
   private boolean isDue;
 
   ProcessRoster(SimNode node, SimProcess process, Wal wal, long seed) throws IOException {
@@ -47,10 +46,8 @@ final class ProcessRoster {
             this::wake,
             process);
     keeper =
-        node.featureLevel() == FeatureLevel.OLDEST
-            ? null
-            : new RosterKeeper(
-                node.id(), node.featureLevel(), wal.hardState(), openFile(), rng.next(), ports);
+        new RosterKeeper(
+            node.id(), node.featureLevel(), wal.hardState(), openFile(), rng.next(), ports);
   }
 
   /** A real bootstrap records the founders' level in the folder that it installs. */
@@ -68,23 +65,20 @@ final class ProcessRoster {
   }
 
   long folder() {
-    return keeper == null ? Roster.UNKNOWN_FOLDER : keeper.folder();
+    return keeper.folder();
   }
 
   /** The durable records. */
   Roster roster() {
-    return keeper == null ? Roster.EMPTY : keeper.roster();
+    return keeper.roster();
   }
 
   boolean takesPart() {
-    return keeper == null || keeper.takesPart();
+    return keeper.takesPart();
   }
 
   /** Whether the replica may take this message. */
   boolean admits(NodeId from, long folder, Message message) {
-    if (keeper == null) {
-      return true;
-    }
     boolean isAdmitted = keeper.admits(from, folder, message);
     if (isAdmitted && !roster().has(from) && process.replica().membership().isMember(from)) {
       throw new Violation(
@@ -95,29 +89,23 @@ final class ProcessRoster {
     return isAdmitted;
   }
 
-  void received(NodeId from, Beat beat) {
-    if (keeper != null) {
-      keeper.received(from, beat);
-    }
-  }
-
   /** Gives the keeper a turn soon. */
   void wake() {
-    if (keeper != null && !isDue) {
+    if (!isDue) {
       isDue = true;
-      node.run(process, TURN_NANOS + node.hardware().slowDiskNanos(), () -> turn(keeper));
+      node.run(process, TURN_NANOS + node.hardware().slowDiskNanos(), this::turn);
     }
   }
 
-  private void turn(RosterKeeper running) {
+  private void turn() {
     long stalledNanos = node.hardware().stalledNanos();
     if (stalledNanos > 0) {
-      node.run(process, Math.min(stalledNanos, Stalls.LOOK_AGAIN_NANOS), () -> turn(running));
+      node.run(process, Math.min(stalledNanos, Stalls.LOOK_AGAIN_NANOS), this::turn);
       return;
     }
     isDue = false;
-    running.runOnce();
-    alarm.ringAt(running.nextDeadlineNanos());
+    keeper.runOnce();
+    alarm.ringAt(keeper.nextDeadlineNanos());
   }
 
   private void send(NodeId to, RosterMessage message) {
@@ -133,9 +121,8 @@ final class ProcessRoster {
   }
 
   private void arrive(@Nullable SimProcess receiver, long folder, RosterMessage message) {
-    RosterKeeper other = receiver == null ? null : receiver.roster().keeper;
-    if (other != null) {
-      other.received(node.id(), folder, message);
+    if (receiver != null) {
+      receiver.roster().keeper.received(node.id(), folder, message);
     }
   }
 }

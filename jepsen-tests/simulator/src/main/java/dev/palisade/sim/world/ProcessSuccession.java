@@ -1,6 +1,5 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.detect.Health;
@@ -43,9 +42,6 @@ final class ProcessSuccession {
     Replica<?> replica = process.replica();
     Membership now = replica.membership();
     Succession.Plan plan = succession.next(replica.status(), now, health, node.monotonicNanos());
-    succession
-        .awaitingLevel(now, health)
-        .forEach(each -> replica.supports(each, FeatureLevel.SUCCESSORS));
     if (plan != null) {
       World world = node.world();
       world.trace().note(node.id() + " plans for " + plan.name() + ": " + plan.sentence());

@@ -1,18 +1,18 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.raft.SeededRandom;
 import java.util.List;
 
 /**
- * Pseudo-random numbers from a seed: SplitMix64 (Steele, Lea, Flood 2014). The same on every
- * machine, floating point included. Not thread-safe.
+ * Pseudo-random numbers from a seed. The same on every machine, floating point included. Not
+ * thread-safe.
  */
 public final class Rng {
-  private static final long GAMMA = 0x9E3779B97F4A7C15L;
 
-  private long state;
+  private final SeededRandom bits;
 
   public Rng(long seed) {
-    state = seed;
+    bits = new SeededRandom(seed);
   }
 
   /**
@@ -20,16 +20,11 @@ public final class Rng {
    * used.
    */
   public static Rng of(long seed, String purpose) {
-    long mixed = seed;
-    for (int i = 0; i < purpose.length(); i++) {
-      mixed = mix(mixed + GAMMA * purpose.charAt(i));
-    }
-    return new Rng(mixed);
+    return new Rng(SeededRandom.seedFor(seed, purpose));
   }
 
   public long next() {
-    state += GAMMA;
-    return mix(state);
+    return bits.next();
   }
 
   /** 0 to {@code bound - 1}. */
@@ -56,11 +51,5 @@ public final class Rng {
 
   public <T> T pick(List<T> choices) {
     return choices.get(below(choices.size()));
-  }
-
-  private static long mix(long z) {
-    long first = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
-    long second = (first ^ (first >>> 27)) * 0x94D049BB133111EBL;
-    return second ^ (second >>> 31);
   }
 }

@@ -3,7 +3,6 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.EntryId;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -118,9 +117,9 @@ public final class SimNode {
     return supervisor.roster().has(other);
   }
 
-  /** Whether it has taken part in its cluster. The oldest program does so at once. */
+  /** Whether it has taken part in its cluster. */
   boolean hasRun() {
-    return featureLevel() == FeatureLevel.OLDEST || knows(id());
+    return knows(id());
   }
 
   /** Whether it had a log on a disk that was wiped. */

@@ -143,7 +143,6 @@ final class SimProcess implements ReplicaListener {
   }
 
   void hears(NodeId from, Beat beat) {
-    roster.received(from, beat);
     if (monitor != null) {
       monitor.received(from, beat);
     }

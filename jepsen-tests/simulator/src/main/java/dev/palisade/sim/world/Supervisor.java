@@ -50,7 +50,7 @@ final class Supervisor {
     this.rng = rng;
     this.featureLevel =
         rng.chance(world.settings().oldProgramChance())
-            ? FeatureLevel.OLDEST
+            ? FeatureLevel.BASELINE
             : FeatureLevel.newest();
   }
 
@@ -157,16 +157,8 @@ final class Supervisor {
     }
   }
 
-  /**
-   * Ends the process if its program is old; it restarts later with the newest one. Not while its
-   * log has never had an entry: the newest program could take the folder for a wiped one.
-   */
+  /** Ends the process if its program is old; it restarts later with the newest one. */
   boolean upgrade() {
-    EntryId last =
-        process == null ? world.oracles().logs().lastDurable(node.id()) : process.lastDurable();
-    if (hasLog && last.index() == 0) {
-      return false;
-    }
     boolean isOld = featureLevel < FeatureLevel.newest();
     featureLevel = FeatureLevel.newest();
     if (isOld) {
@@ -195,7 +187,6 @@ final class Supervisor {
     hasLostItsLog = hasLog;
     reliesOnPeers =
         Rng.of(world.seed(), "default settings").chance(0.75)
-            && featureLevel > FeatureLevel.OLDEST
             && !world.membership().isOnlyVoter(node.id())
             && world.tried().stream().allMatch(other -> other == node || other.knows(node.id()));
   }

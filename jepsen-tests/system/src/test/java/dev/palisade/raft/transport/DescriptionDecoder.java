@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 /** Decodes what a peer says of itself, and lets a founder and a joiner decide from it. */
 public final class DescriptionDecoder implements Decoder {
-  private static final String SOCKET = "192.0.2.1:2380";
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId PEER = new NodeId(2);
   private static final Membership MEMBERS =
@@ -30,12 +29,14 @@ public final class DescriptionDecoder implements Decoder {
   public boolean accepts(byte[] input) {
     Answer answer;
     try {
-      answer = BootstrapCodec.decode(NodeDescription.parseFrom(input), SOCKET);
+      answer = BootstrapCodec.decode(NodeDescription.parseFrom(input));
     } catch (InvalidProtocolBufferException | IllegalArgumentException refused) {
       return false;
     }
-    Answer again = BootstrapCodec.decode(BootstrapCodec.encode(answer), SOCKET);
-    Decoder.check(again.equals(answer), answer + " is decoded as " + again);
+    if (answer.sender() instanceof Sender.Named) { // Otherwise it is only refused.
+      Answer again = BootstrapCodec.decode(BootstrapCodec.encode(answer));
+      Decoder.check(again.equals(answer), answer + " is decoded as " + again);
+    }
     for (Newcomer node :
         List.of(
             Newcomer.joining(address("a"), List.of(address("b"))),

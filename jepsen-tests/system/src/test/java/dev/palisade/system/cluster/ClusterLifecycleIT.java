@@ -6,7 +6,7 @@ import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.Lifetime;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.processes.ProcessIdentity.Life;
+import dev.palisade.internal.processes.ProcessIdentity.Life;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -14,8 +14,8 @@ import dev.palisade.harness.cluster.Libraries;
 import dev.palisade.harness.cluster.Preload;
 import dev.palisade.harness.cluster.Preloaded.Disk;
 import dev.palisade.harness.cluster.SmallDisks;
+import dev.palisade.harness.internal.palisade.PalisadeSystem;
 import dev.palisade.harness.net.NetKind;
-import dev.palisade.harness.palisade.PalisadeSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class FullDiskIT {
                   assertThatThrownBy(() -> hasty.put("during", "v"))
                       .isInstanceOf(PalisadeException.class);
                 }
-                assertThat(cluster.endedOfThemselves()).isEmpty();
+                assertThat(cluster.unexpectedExits()).isEmpty();
                 return hasPaused(cluster, 1);
               });
       assertThat(Files.readString(cluster.log(1))).doesNotContain("resuming");

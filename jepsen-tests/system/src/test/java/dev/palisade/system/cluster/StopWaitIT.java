@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.processes.Signal;
+import dev.palisade.internal.processes.Signal;
 import dev.palisade.system.ProcessCluster;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.harness.etcd.EtcdSystem;
+import dev.palisade.harness.internal.etcd.EtcdSystem;
 import dev.palisade.harness.run.RunFile;
 import java.io.IOException;
 import java.nio.file.Files;

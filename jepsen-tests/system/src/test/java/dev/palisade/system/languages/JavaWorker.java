@@ -10,7 +10,7 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.UnknownOutcomeException;
 import dev.palisade.client.WriteOptions;
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -2,10 +2,10 @@ package dev.palisade.system.mutants;
 
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.harness.client.Target;
+import dev.palisade.harness.internal.palisade.PalisadeSystem;
+import dev.palisade.harness.internal.palisade.PalisadeTarget;
 import dev.palisade.harness.json.JsonFields;
 import dev.palisade.harness.net.NetKind;
-import dev.palisade.harness.palisade.PalisadeSystem;
-import dev.palisade.harness.palisade.PalisadeTarget;
 import dev.palisade.harness.run.ChaosOptions;
 import dev.palisade.harness.run.ChaosRun;
 import dev.palisade.harness.workload.Workload;

@@ -38,9 +38,9 @@ class ArchitectureTest {
   private static final String TRANSPORT = "dev.palisade.raft.transport";
   private static final String JOBS = "dev.palisade.raft.jobs";
   private static final String RUNTIME = "dev.palisade.raft.runtime";
-  private static final String PROCESSES = "dev.palisade.processes";
-  private static final String TLS = "dev.palisade.tls";
-  private static final String TLS_ISSUE = "dev.palisade.tls.issue";
+  private static final String PROCESSES = "dev.palisade.internal.processes";
+  private static final String TLS = "dev.palisade.internal.tls";
+  private static final String TLS_ISSUE = "dev.palisade.internal.tls.issue";
   static final String ACCESS = "dev.palisade.kv.access";
   static final String STATE = "dev.palisade.kv.state..";
   static final String MODEL = "dev.palisade.kv.model";
@@ -71,7 +71,7 @@ class ArchitectureTest {
   private static final String AUDIT = "dev.palisade.kv.audit";
   private static final String CLIENT = "dev.palisade.client..";
   private static final String CLIENT_METRICS = "dev.palisade.client.micrometer";
-  static final String ENGINE = "dev.palisade.client.engine";
+  static final String ENGINE = "dev.palisade.client.internal.engine";
   private static final String SIMULATOR = "dev.palisade.sim..";
   private static final String CHECKER = "dev.palisade.checker..";
   private static final String HARNESS = "dev.palisade.harness..";
@@ -79,7 +79,6 @@ class ArchitectureTest {
   private static final String CLI = "dev.palisade.cli..";
   private static final String PROTO_RAFT = "dev.palisade.proto.raft";
   private static final String PROTO_KV = "dev.palisade.proto.kv";
-  private static final String OLDER_NODES = "dev.palisade.proto.internal";
   private static final String PROTO_FORWARD = "dev.palisade.proto.forward";
   private static final String PROTO_ETCD = "dev.palisade.proto.etcd..";
 
@@ -220,7 +219,6 @@ class ArchitectureTest {
           STATE,
           EDGE,
           PROTO_KV,
-          OLDER_NODES,
           PROTO_FORWARD,
           PROTO_ETCD);
 
@@ -365,8 +363,7 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.micrometer..", "io.prometheus..");
 
-  @ArchTest
-  static final ArchRule clientImportsProtoAndTls = room(CLIENT, PROTO_KV, OLDER_NODES, TLS);
+  @ArchTest static final ArchRule clientImportsProtoAndTls = room(CLIENT, PROTO_KV, TLS);
 
   @ArchTest static final ArchRule theClientsEngineImportsProtoAlone = room(ENGINE, PROTO_KV);
 

@@ -54,7 +54,9 @@ class PurityTest {
 
   /** These must be deterministic, so that the same files always give the same verdict. */
   private static final String[] JUDGING = {
-    "dev.palisade.harness.generator", "dev.palisade.harness.split", "dev.palisade.harness.workload"
+    "dev.palisade.harness.generator",
+    "dev.palisade.harness.internal.split",
+    "dev.palisade.harness.workload"
   };
 
   /** What decides behind the etcd port, and in a takeover. */

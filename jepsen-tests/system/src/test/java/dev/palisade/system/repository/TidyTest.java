@@ -126,6 +126,37 @@ class TidyTest {
   }
 
   /** The formatter puts the closing brace of a block below the beginning of its first line. */
+  /** The compiler copies constants into their users, so only the sources show this. */
+  @Test
+  void onlyTheRulesAndTheReadersOfStoredDataCompareFeatureLevels() {
+    Pattern mayCompare =
+        Pattern.compile(
+            "/(FeatureLevels?|Membership|MembershipCodec|Rules|state/command/\\w+)\\.java$");
+    String level =
+        "([fF]eatureLevel(\\(\\))?|FeatureLevel\\.\\w+(\\(\\))?|ules(\\(\\))?\\.level\\(\\))";
+    String operator = "\\s+([<>]=?|[!=]=)\\s+";
+    Pattern comparison =
+        Pattern.compile(
+            String.join(
+                "|",
+                level + operator,
+                operator + "[\\w.()]*" + level,
+                "FeatureLevel\\.(?!BASELINE|UPGRADE_STEPS)[A-Z]"));
+    List<String> wrong = new ArrayList<>();
+    tree.java()
+        .forEach(
+            (path, text) -> {
+              if (path.matches("(raft|kvstore)/.*/src/main/.*")
+                  && !mayCompare.matcher(path).find()) {
+                comparison
+                    .matcher(text)
+                    .results()
+                    .forEach(at -> wrong.add(path + ": " + at.group()));
+              }
+            });
+    assertThat(wrong).as("give the difference a method in Rules").isEmpty();
+  }
+
   @Test
   void noMethodIsTooLong() {
     List<String> found = new ArrayList<>();

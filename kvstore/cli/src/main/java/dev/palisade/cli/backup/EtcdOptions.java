@@ -2,14 +2,14 @@ package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.SecretFile;
+import dev.palisade.internal.tls.HolderNames;
+import dev.palisade.internal.tls.PemKeys;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Role;
 import dev.palisade.kv.migration.live.EtcdSource;
 import dev.palisade.kv.server.port.Bcrypt;
 import dev.palisade.proto.etcd.AuthenticateRequest;
-import dev.palisade.tls.HolderNames;
-import dev.palisade.tls.PemKeys;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;

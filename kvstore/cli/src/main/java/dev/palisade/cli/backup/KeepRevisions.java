@@ -26,7 +26,7 @@ final class KeepRevisions {
       names = "--revision-jump",
       paramLabel = "SIZE",
       description = {
-        "small: revisions keep at most 14 digits, as clients in Lua need; the default for data of feature level 6 or later. large: they get 16 digits. Choose large if an earlier restore of this cluster made a large jump, or tokens would fall. Give all nodes the same."
+        "small: revisions keep at most 14 digits, as clients in Lua need. large: they get 16 digits. By default, the jump is small if the data allows it. Choose large if an earlier restore of this cluster made a large jump, or tokens would fall. Give all nodes the same."
       })
   private @Nullable String jump;
 

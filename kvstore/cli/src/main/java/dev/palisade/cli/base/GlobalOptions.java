@@ -5,7 +5,7 @@ import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.RawText;
 import dev.palisade.cli.output.Table;
-import dev.palisade.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,8 +139,8 @@ public final class GlobalOptions {
     return Optional.ofNullable(chosen).filter(file -> !file.isEmpty()).map(environment::path);
   }
 
-  /** As {@link #login}, with the spaces around it. */
-  Optional<String> loginLine() {
+  /** The token or NAME:PASSWORD to show. Spaces belong to a password, as in {@code auth add}. */
+  public Optional<String> login() {
     Path file = loginFile().orElse(null);
     if (file == null) {
       return Optional.empty();
@@ -155,7 +155,7 @@ public final class GlobalOptions {
       throw new CommandFailed(
           ExitCode.USAGE, "--login " + file + " is empty; expected a token or NAME:PASSWORD");
     }
-    return Optional.of(first);
+    return Optional.of(first.contains(":") ? first.stripLeading() : first.strip());
   }
 
   /** Whether endpoints were named, by option or environment. */

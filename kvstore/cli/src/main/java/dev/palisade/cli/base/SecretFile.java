@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads passwords, tokens and backup keys: in UTF-8 or UTF-16, with or without a byte order mark
- * and line ends. No message shows the content.
+ * Reads passwords, tokens and backup keys: as {@link SavedText}, with or without line ends. No
+ * message shows the content.
  */
 public final class SecretFile {
   private static final int MOST_BYTES = 1 << 20;

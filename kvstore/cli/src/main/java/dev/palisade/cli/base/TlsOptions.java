@@ -1,6 +1,6 @@
 package dev.palisade.cli.base;
 
-import dev.palisade.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

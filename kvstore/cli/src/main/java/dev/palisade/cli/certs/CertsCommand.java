@@ -7,7 +7,7 @@ import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
-import dev.palisade.tls.issue.CertificateFolder;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

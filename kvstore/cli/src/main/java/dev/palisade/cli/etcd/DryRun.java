@@ -1,6 +1,7 @@
 package dev.palisade.cli.etcd;
 
 import dev.palisade.cli.base.Reasons;
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.rocks.DataFolder;
 import dev.palisade.kv.server.Exposure;
@@ -15,7 +16,6 @@ import dev.palisade.kv.server.memory.ProcessMemory;
 import dev.palisade.kv.server.takeover.Preflight;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.sockets.UnixPort;
-import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,5 +1,6 @@
 package dev.palisade.cli.hold;
 
+import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.kv.FenceOptions;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -114,10 +114,9 @@ public final class LockCommand implements Callable<Integer> {
     }
     Detached detached = allowDetached ? Detached.ALLOWED : Detached.ENDED;
     try (GuardedCommand guarded = new GuardedCommand(options, ttl, detached)) {
-      long startNanos = System.nanoTime();
-      try (PalisadeClient client = Standby.connect(options, () -> waitsOn(startNanos));
+      try (PalisadeClient client = Connection.open(options);
           AtExit giveBack = new AtExit(() -> giveBack(guarded, client));
-          LockHandle held = acquire(client, startNanos)) {
+          LockHandle held = acquire(client)) {
         return guarded.run(command, variables(held, client), held);
       }
     }
@@ -129,22 +128,11 @@ public final class LockCommand implements Callable<Integer> {
     client.close();
   }
 
-  /** How much longer to wait; empty for no limit. */
-  private Optional<Duration> waitLeft(long startNanos) {
-    return Optional.ofNullable(noWait ? Duration.ZERO : wait)
-        .map(limit -> limit.minusNanos(System.nanoTime() - startNanos))
-        .map(left -> left.isNegative() ? Duration.ZERO : left);
-  }
-
-  private boolean waitsOn(long startNanos) {
-    return waitLeft(startNanos).map(Duration::isPositive).orElse(true);
-  }
-
-  private LockHandle acquire(PalisadeClient client, long startNanos) {
+  private LockHandle acquire(PalisadeClient client) {
     AcquireOptions how = AcquireOptions.ttl(ttl);
-    Optional<Duration> left = waitLeft(startNanos);
-    if (left.isPresent()) {
-      how = how.wait(left.get());
+    Duration limit = noWait ? Duration.ZERO : wait;
+    if (limit != null) {
+      how = how.wait(limit);
     } else {
       Standby.noteOutage(options, client, name, "; --wait sets a limit");
     }

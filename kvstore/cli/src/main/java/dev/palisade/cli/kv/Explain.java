@@ -52,7 +52,7 @@ final class Explain {
 
   static String text(List<CallStage> stages) {
     if (stages.isEmpty()) {
-      return "this node cannot explain calls: it runs an older version";
+      return "the node has recorded no stage of this call";
     }
     Table table = new Table("AFTER MS", "TOOK MS", "STAGE", "NODE");
     long before = 0;

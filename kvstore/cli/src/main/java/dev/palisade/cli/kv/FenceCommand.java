@@ -180,8 +180,7 @@ public final class FenceCommand extends ParentCommand {
           @Nullable String lockKey,
       @Option(
               names = "--require-revision",
-              description =
-                  "With --lock-key: refuse a value as its proof also while the cluster is being upgraded from 0.5.0. Afterwards it changes nothing.")
+              description = "With --lock-key: refuse a value as its proof, which is the default.")
           boolean requiresRevision,
       @Option(
               names = "--replace",

@@ -1,7 +1,7 @@
 package dev.palisade.cli.load;
 
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.TlsFiles;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.TlsFiles;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;

@@ -1,7 +1,7 @@
 package dev.palisade.cli.local;
 
+import dev.palisade.internal.processes.ProcessIdentity;
 import dev.palisade.kv.rocks.DurableFiles;
-import dev.palisade.processes.ProcessIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.palisade.cli.local;
 
-import dev.palisade.tls.issue.CertificateFolder;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

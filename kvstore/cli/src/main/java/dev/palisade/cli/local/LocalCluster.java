@@ -1,10 +1,10 @@
 package dev.palisade.cli.local;
 
+import dev.palisade.internal.processes.ExitReason;
+import dev.palisade.internal.processes.ProcessIdentity;
+import dev.palisade.internal.processes.ProcessIdentity.Life;
+import dev.palisade.internal.processes.Signal;
 import dev.palisade.kv.rocks.DurableFiles;
-import dev.palisade.processes.ExitReason;
-import dev.palisade.processes.ProcessIdentity;
-import dev.palisade.processes.ProcessIdentity.Life;
-import dev.palisade.processes.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

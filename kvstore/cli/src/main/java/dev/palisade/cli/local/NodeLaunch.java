@@ -64,7 +64,7 @@ final class NodeLaunch {
     // RocksDB unpacks its library into this folder if it finds none. In a temporary folder, a
     // killed node would leave it behind.
     builder.environment().put("ROCKSDB_SHAREDLIB_DIR", nodeFolder(node.number()).toString());
-    // Not a flag: a node of an earlier release would refuse that, and ignores this.
+    // As a variable, because the tests of upgrades also start programs without this setting.
     node.etcdEndpoint().ifPresent(at -> builder.environment().put("PALISADE_LISTEN_ETCD", at));
     return builder.start();
   }

@@ -1,6 +1,6 @@
 package dev.palisade.cli.local;
 
-import dev.palisade.processes.JavaProgram;
+import dev.palisade.internal.processes.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -125,10 +125,9 @@ public final class ServerProgram {
     return options;
   }
 
-  /** One jar names all jars of the product. Release 0.1.0, which upgrade tests start, lacks it. */
+  /** One jar names all jars of the product. */
   private static String product(Path lib) {
-    Path jar = lib.resolve("palisade-cli-server.jar");
-    return Files.exists(jar) ? jar.toString() : lib + "/*";
+    return lib.resolve("palisade-cli-server.jar").toString();
   }
 
   /** The product comes first: the warm-up cache is valid only for class paths that begin so. */

@@ -13,7 +13,6 @@ import dev.palisade.client.NotLeaderException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RefusedException;
 import dev.palisade.client.UnknownOutcomeException;
-import dev.palisade.raft.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ public final class Members implements AutoCloseable {
   private static final long POLL_MILLIS = 50;
   private static final long BRIEF_REFUSAL_NANOS = 1_500_000_000;
 
-  /** These keys show evictions; a leader of 0.1.0 also takes its orders from them. */
+  /** These keys show evictions. */
   private static final String EVICTIONS = "palisade/evictions/";
 
   private static final String NOT_SET = "is not set on the leader, so the node was only removed";
@@ -134,19 +133,9 @@ public final class Members implements AutoCloseable {
    * @throws ChangeRefusedException if the cluster refuses
    */
   public List<NodeStatus.Member> change(MembershipChange change) throws InterruptedException {
-    return changePatiently(change).members();
-  }
-
-  /**
-   * @param leader the status of the leader that made a change, from before the change
-   */
-  private record Changed(NodeStatus leader, List<NodeStatus.Member> members) {}
-
-  /**
-   * A leader refuses a change just after its election, during a change of its own, and until it has
-   * raised the feature level of a new cluster. A script that has just started a node meets these.
-   */
-  private Changed changePatiently(MembershipChange change) throws InterruptedException {
+    // A leader refuses a change just after its election, during a change of its own, and until it
+    // has
+    // raised the feature level of a new cluster. A script that has just started a node meets these.
     long deadline = 0;
     for (long pause = POLL_MILLIS; ; pause *= 2) {
       try {
@@ -162,12 +151,13 @@ public final class Members implements AutoCloseable {
     }
   }
 
-  private Changed changeAtLeader(MembershipChange change) throws InterruptedException {
+  private List<NodeStatus.Member> changeAtLeader(MembershipChange change)
+      throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       NodeStatus leader = leader();
       try {
-        return new Changed(leader, client.nodes().changeMembership(endpointOf(leader), change));
+        return client.nodes().changeMembership(endpointOf(leader), change);
       } catch (NotLeaderException moved) {
         if (System.nanoTime() - deadline >= 0) {
           throw moved;
@@ -185,23 +175,13 @@ public final class Members implements AutoCloseable {
    * @return the result of the fence command, as text for the user
    */
   public String evict(int node, String reason, MembershipChange rest) throws InterruptedException {
-    NodeStatus leader = changePatiently(rest.evict(node, reason)).leader();
+    var unused = change(rest.evict(node, reason));
     String key = EVICTIONS + node;
-    if (leader.supportedFeatureLevel() < FeatureLevel.DRAINING) {
-      try {
-        client.put(key, "decided\n" + reason.replace('\n', ' '));
-      } catch (RefusedException | UnknownOutcomeException e) {
-        throw new CommandFailed(
-            ExitCode.ERROR,
-            "node %d is removed, but its leader may not call the fence command: %s; stop the node yourself"
-                .formatted(node, e.getMessage()));
-      }
-    }
     long deadline = System.nanoTime() + timeout.toNanos();
     String state = "decided";
     while (true) {
       try {
-        state = stateOfEviction(node, leader);
+        state = stateOfEviction(node);
       } catch (RefusedException | CommandFailed silent) {
         // The eviction has taken place, whether or not a node says how it goes on.
       }
@@ -215,16 +195,8 @@ public final class Members implements AutoCloseable {
     }
   }
 
-  /**
-   * @param decider the leader that removed the node
-   */
-  private String stateOfEviction(int node, NodeStatus decider) throws InterruptedException {
-    if (decider.supportedFeatureLevel() < FeatureLevel.DRAINING) {
-      return client.get(EVICTIONS + node).text().orElse("").split("\n", 2)[0];
-    }
-    boolean isLogged = decider.featureLevel() >= FeatureLevel.DRAINING;
-    NodeStatus knows =
-        isLogged || decider.node() == node ? leader() : client.nodes().status(endpointOf(decider));
+  private String stateOfEviction(int node) throws InterruptedException {
+    NodeStatus knows = leader();
     return knows.evictions().stream()
         .filter(eviction -> eviction.node() == node)
         .map(Members::stateOf)
@@ -258,7 +230,7 @@ public final class Members implements AutoCloseable {
     try {
       while (true) {
         try {
-          return changeAtLeader(change).members();
+          return changeAtLeader(change);
         } catch (ChangeRefusedException | UnknownOutcomeException notYet) {
           if (notYet instanceof UnknownOutcomeException unknown) {
             mayYetApply = unknown;

@@ -8,7 +8,7 @@ import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.processes.ProcessIdentity.Life;
+import dev.palisade.internal.processes.ProcessIdentity.Life;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

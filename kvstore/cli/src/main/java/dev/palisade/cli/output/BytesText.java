@@ -1,8 +1,7 @@
 package dev.palisade.cli.output;
 
+import com.google.common.base.Utf8;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -154,13 +153,8 @@ public enum BytesText {
   }
 
   private static @Nullable String decode(byte[] bytes, int from, int length) {
-    try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(bytes, from, length))
-          .toString();
-    } catch (CharacterCodingException notUtf8) {
-      return null;
-    }
+    return Utf8.isWellFormed(bytes, from, length)
+        ? new String(bytes, from, length, StandardCharsets.UTF_8)
+        : null;
   }
 }

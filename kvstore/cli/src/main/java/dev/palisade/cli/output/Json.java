@@ -1,5 +1,10 @@
 package dev.palisade.cli.output;
 
+import com.google.gson.FormattingStyle;
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -44,34 +49,40 @@ public final class Json {
   /** On one line, with a space after commas and colons. */
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder();
-    write(this, text);
-    return text.toString();
+    return written(this);
   }
 
-  private static void write(@Nullable Object value, StringBuilder text) {
+  private static String written(Object value) {
+    StringWriter text = new StringWriter();
+    try (JsonWriter out = new JsonWriter(text)) {
+      out.setFormattingStyle(FormattingStyle.COMPACT.withSpaceAfterSeparators(true));
+      write(value, out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return printable(text.toString());
+  }
+
+  private static void write(@Nullable Object value, JsonWriter out) throws IOException {
     switch (value) {
-      case null -> text.append("null");
-      case String string -> quote(string, text);
-      case Boolean bool -> text.append(bool);
-      case Double number -> text.append(Double.isFinite(number) ? number.toString() : "null");
-      case Number number -> text.append(number);
+      case null -> out.nullValue();
+      case String string -> out.value(string);
+      case Boolean bool -> out.value(bool);
+      case Double number when !Double.isFinite(number) -> out.nullValue();
+      case Number number -> out.value(number);
       case Json object -> {
-        String separator = "{";
+        out.beginObject();
         for (Map.Entry<String, @Nullable Object> field : object.fields.entrySet()) {
-          quote(field.getKey(), text.append(separator));
-          write(field.getValue(), text.append(": "));
-          separator = ", ";
+          write(field.getValue(), out.name(field.getKey()));
         }
-        text.append(object.fields.isEmpty() ? "{}" : "}");
+        out.endObject();
       }
       case List<?> list -> {
-        String separator = "[";
+        out.beginArray();
         for (Object element : list) {
-          write(element, text.append(separator));
-          separator = ", ";
+          write(element, out);
         }
-        text.append(list.isEmpty() ? "[]" : "]");
+        out.endArray();
       }
       default -> throw new IllegalArgumentException("no JSON for a value of " + value.getClass());
     }
@@ -79,9 +90,7 @@ public final class Json {
 
   /** The string as a JSON value, with everything escaped that cannot be printed. */
   public static String quote(String string) {
-    StringBuilder text = new StringBuilder();
-    quote(string, text);
-    return text.toString();
+    return written(string);
   }
 
   /** The same value as this line of JSON, with everything escaped that cannot be printed. */
@@ -89,23 +98,6 @@ public final class Json {
     StringBuilder text = new StringBuilder();
     line.codePoints().forEach(character -> appendPrintable(character, text));
     return text.toString();
-  }
-
-  private static void quote(String string, StringBuilder text) {
-    text.append('"');
-    for (int at = 0; at < string.length(); ) {
-      int character = string.codePointAt(at);
-      switch (character) {
-        case '"' -> text.append("\\\"");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\t' -> text.append("\\t");
-        default -> appendPrintable(character, text);
-      }
-      at += Character.charCount(character);
-    }
-    text.append('"');
   }
 
   /** Half a surrogate pair is escaped too: it has no UTF-8 form, and would become a '?'. */

@@ -235,9 +235,7 @@ final class PairReader {
   }
 
   private PairFields requireOfEtcd(PairFields fields) {
-    if (!fields.hasFieldsOfEtcd()
-        && encoding == null
-        && (fields.has("hlc") || !fields.canBeBase64("key"))) {
+    if (encoding == null && fields.has("hlc")) {
       throw bad(
           "these kvs are not etcd's; expected the output of 'etcdctl get -w json' or 'palisade export'");
     }

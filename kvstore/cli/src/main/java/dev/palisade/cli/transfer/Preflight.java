@@ -127,7 +127,7 @@ final class Preflight {
     }
     if (checkedOnlyRights) {
       warnings.accept(
-          "tokens and protected prefixes were not checked beforehand; that needs the verb read and feature level 4");
+          "tokens and protected prefixes were not checked beforehand; that needs the verb read");
     }
     if (quotas != null) {
       quotas.refusal().ifPresent(this::exceeded);

@@ -15,7 +15,8 @@ class SecretFileTest {
   void encodingMarkAndLineEndsAreNoPartOfASecret() throws IOException {
     for (Charset charset :
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      for (String before : List.of("", "\ufeff", "\ufeff\r\n")) {
+      String plain = charset.equals(StandardCharsets.UTF_8) ? "" : "\ufeff";
+      for (String before : List.of(plain, "\ufeff", "\ufeff\r\n")) {
         for (String after : List.of("", "\n", "\r", "\r\n \r\n")) {
           assertThat(lines((before + "'sé #c' " + after).getBytes(charset)))
               .containsExactly("'sé #c' ");
@@ -27,7 +28,10 @@ class SecretFileTest {
   @Test
   void whatCannotBeASecretIsRefusedWithoutShowingIt() {
     assertThatThrownBy(() -> lines("planté".getBytes(StandardCharsets.ISO_8859_1)))
-        .hasMessage("password: line 1 is not valid UTF-8; save the file as UTF-8");
+        .hasMessage(
+            "password: it is neither UTF-8 nor UTF-16 with a byte order mark; save the file as UTF-8");
+    assertThatThrownBy(() -> lines("plant".getBytes(StandardCharsets.UTF_16LE)))
+        .hasMessageContaining("save the file as UTF-8");
     assertThatThrownBy(() -> lines(new byte[2 << 20])).hasMessageContaining("larger than 1 MiB");
   }
 

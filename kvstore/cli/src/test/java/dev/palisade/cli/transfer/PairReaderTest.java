@@ -17,6 +17,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PairReaderTest {
@@ -36,9 +37,6 @@ class PairReaderTest {
   @ValueSource(
       strings = {
         LINES,
-        "{'key':'w6Q=','mod_revision':2,'value':'MQ=='}\n{'key':'Yg==','mod_revision':3}",
-        "[{'key':'w6Q=','modRevision':'2','value':'MQ=='},{'key':'Yg==','modRevision':'3'}]",
-        "{'key':'ä','mod_revision':2,'value':'1'}\n{'key':'b','mod_revision':3,'value':''}",
         "{'count':2,'kvs':[{'value':'MQ==','key':'w6Q='},{'key':'Yg=='}],'header':{}}",
         "\ufeff" + LINES,
         "\r\n{\r\n 'value': '1',\r\n 'key': 'ä'\r\n}\r\n\r\n{'key':'b','value':'','note':[1],'lease':0.0}",
@@ -129,15 +127,28 @@ class PairReaderTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "base64 | {'key':'w6Q=','mod_revision':2,'value':'MQ=='}{'key':'Yg==','mod_revision':3}",
+        "base64 | [{'key':'w6Q=','modRevision':'2','value':'MQ=='},{'key':'Yg==','modRevision':'3'}]",
+        "base64 | {'kvs':[{'key':'w6Q=','value':'MQ=='},{'key':'Yg=='}]}",
+        "text | {'key':'ä','mod_revision':2,'value':'1'}{'key':'b','mod_revision':3,'value':''}"
+      })
+  void pairsOfEtcdWithoutItsHeaderNeedAnEncoding(Encoding encoding, String text)
+      throws IOException {
+    assertThatThrownBy(() -> read(bytes(text))).hasMessageContaining("give --encoding");
+    assertThat(read(bytes(text), encoding)).isEqualTo(PAIRS);
+  }
+
   @Test
   void wordsThatAreBase64TooStayText() throws IOException {
     String unclear = "{'key':'app/mode','mod_revision':2,'value':'fast'}";
     Pair text = new Pair(Bytes.of("app/mode"), Bytes.of("fast"), false);
 
-    assertThat(read(bytes(unclear))).containsExactly(text);
-    assertThat(warnings).anyMatch(warning -> warning.contains("--encoding base64"));
     assertThat(read(bytes(unclear), Encoding.text)).containsExactly(text);
-    assertThat(read(bytes(unclear + unclear.replace("mode", "m")))).startsWith(text);
     assertThat(read(bytes(unclear.replace("2,", "2,'hlc':'7',")))).containsExactly(text);
     assertThat(read(bytes(unclear.replace("mod_revision", "version")))).containsExactly(text);
   }

@@ -64,7 +64,7 @@ final class Wire {
               ? "not reachable"
               : status.getDescription();
       case DEADLINE_EXCEEDED -> "no answer in time";
-      case UNIMPLEMENTED -> "the node runs an earlier version, which does not support this call";
+      case UNIMPLEMENTED -> "the node does not know this call";
       default ->
           status.getDescription() == null ? status.getCode().name() : status.getDescription();
     };

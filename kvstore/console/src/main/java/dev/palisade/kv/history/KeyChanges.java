@@ -77,13 +77,6 @@ public record KeyChanges(
       readBytes += made.getValue().size();
       current = before.get();
     }
-    if (!current.hasCompactedRevision()) {
-      return new KeyChanges(
-          changes,
-          0,
-          0,
-          "The node that answered is older than 0.3.0, and shows no deletions or what preceded them.");
-    }
     return current.getCompactedRevision() > 1
         ? compacted(changes, current.getCompactedRevision())
         : new KeyChanges(

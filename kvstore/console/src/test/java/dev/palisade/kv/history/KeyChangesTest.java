@@ -32,14 +32,6 @@ class KeyChangesTest {
     assertThat(page.end()).startsWith("The history before revision 99 is compacted");
   }
 
-  @Test
-  void anOlderNodeDoesNotProveThatAKeyNeverExisted() {
-    KeyChanges page =
-        KeyChanges.read(GetResponse.getDefaultInstance(), _ -> Optional.empty(), 50, UNDO);
-
-    assertThat(page.end()).contains("shows no deletions");
-  }
-
   private static GetResponse written(long revision) {
     return GetResponse.newBuilder()
         .setCompactedRevision(0)

@@ -49,7 +49,6 @@ public final class ClientStream {
   private boolean paused;
   private boolean awaitsQueue;
   private int unanswered;
-  private volatile boolean isEarlyClient;
 
   ClientStream(
       Connection connection,
@@ -268,16 +267,6 @@ public final class ClientStream {
     @Override
     public boolean wantsRedirect() {
       return wantsRedirect;
-    }
-
-    @Override
-    public void sentEarlyField() {
-      isEarlyClient = true;
-    }
-
-    @Override
-    public boolean isEarlyClient() {
-      return isEarlyClient;
     }
 
     @Override

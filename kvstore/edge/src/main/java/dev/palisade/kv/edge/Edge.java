@@ -97,7 +97,7 @@ public final class Edge {
     ClientTurns turns = ports.turns();
     replica.stateHas(state.get().featureLevel());
     leadership.foundingWhile(
-        () -> state.get().featureLevel() < replica.servingLevel() && !replica.isRepairing());
+        () -> !replica.servesAt(state.get().featureLevel()) && !replica.isRepairing());
     space = new Space(time);
     peerSpace = new PeerSpace(replica, space, ports.peers());
 
@@ -114,8 +114,7 @@ public final class Edge {
         new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage(), reporter.load());
     longAnswers = new LongAnswers(limits.longAnswers(), memory, ports.reader(), turns);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
-    RequestSizes sizes =
-        new RequestSizes(limits.requests(), () -> state.get().featureLevel(), leadership);
+    RequestSizes sizes = new RequestSizes(limits.requests(), leadership);
     calls =
         new Calls(
             admission, renewals, queue, answers, new Routing(replica, leadership), sizes, time);

@@ -21,7 +21,6 @@ import dev.palisade.kv.edge.read.Lookups;
 import dev.palisade.kv.edge.read.QuotaLookup;
 import dev.palisade.kv.edge.session.KeepAlive;
 import dev.palisade.kv.edge.session.SessionExpiry;
-import dev.palisade.kv.edge.wire.EarlyRequests;
 import dev.palisade.kv.edge.wire.WireCommands;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireQueries;
@@ -82,13 +81,8 @@ record Operations(
   private void accept(Operation operation, Arrival arrival) {
     Reply reply = arrival.reply();
     try {
-      Operation translated = EarlyRequests.translate(operation);
-      if (translated.hasOnce() && !operation.hasOnce()) {
-        reply.sentEarlyField();
-      }
-      if (!calls.defersBehindOthers(translated, reply)
-          && !calls.defersInBatch(translated, arrival)) {
-        take(translated, arrival);
+      if (!calls.defersBehindOthers(operation, reply) && !calls.defersInBatch(operation, arrival)) {
+        take(operation, arrival);
       }
     } catch (IllegalArgumentException e) {
       calls.refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), reply);

@@ -3,7 +3,6 @@ package dev.palisade.kv.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.watch.TestWatcher;
-import dev.palisade.proto.kv.CloseSessionRequest;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
@@ -61,23 +60,6 @@ class AfterARestoreTest {
   }
 
   @Test
-  void aCompactionThatFailsAfterAStepIsNotCalledRefused() throws IOException {
-    long session = run(TestClient.openSession(1, 60_000)).getOpenSession().getSession();
-    client.send(compact(4_000, 0).setOnce(once(session)));
-    node.decideButDoNotWrite();
-
-    Result result =
-        run(
-            Operation.newBuilder()
-                .setId(2)
-                .setCloseSession(CloseSessionRequest.newBuilder().setSession(session)));
-
-    assertThat(node.compactedRevision()).isBetween(1L, 3_999L);
-    assertThat(result.getError().getCode()).isEqualTo(ErrorCode.SESSION_EXPIRED);
-    assertThat(result.getError().getOutcome()).isEqualTo(Error.Outcome.UNKNOWN);
-  }
-
-  @Test
   void aWatchThatSawMoreThanTheBackupEndsWhenTheEpochBegins() throws IOException {
     TestWatcher watcher = new TestWatcher(node);
     watcher.start(TestWatcher.all(1, LAST_BEFORE + 2), TestWatcher.all(2, LAST_BEFORE + 1));
@@ -102,8 +84,7 @@ class AfterARestoreTest {
 
   private Result run(Operation.Builder operation) throws IOException {
     client.send(operation);
-    node.settle();
-    node.settle();
+    node.pass(500); // A compaction is answered after its last step.
     return client.results.getLast();
   }
 }

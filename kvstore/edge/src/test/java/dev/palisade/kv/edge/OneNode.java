@@ -93,7 +93,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
 
   /** A node that does not know a leader yet. */
   public OneNode(EdgeSettings settings) throws IOException {
-    this(settings, FeatureLevel.OLDEST);
+    this(settings, FeatureLevel.BASELINE);
   }
 
   public OneNode(EdgeSettings settings, int featureLevel) throws IOException {

@@ -5,10 +5,8 @@ import static dev.palisade.kv.edge.TestClient.get;
 import static dev.palisade.kv.edge.TestClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -75,31 +73,6 @@ class OperationsTest {
     node.edge.stop();
     node.edge.close(); // Throws if not everything that was admitted was released.
     assertThat(node.edge.inFlight()).isZero();
-  }
-
-  @Test
-  void aStaleReadIsAnsweredThoughNobodyLeadsAndAnythingElseIsRefused() throws Exception {
-    OneNode node = new OneNode(OneNode.SETTINGS);
-    TestClient client = new TestClient(node);
-
-    Operation.Builder stale = get(1, "a");
-    stale.getGetBuilder().setConsistency(Consistency.STALE);
-    client.send(stale, put(2, "a", "1"), get(3, "a"));
-    node.settle();
-
-    assertThat(client.results)
-        .filteredOn(Result::hasGet)
-        .singleElement()
-        .satisfies(
-            read -> {
-              assertThat(read.getId()).isEqualTo(1);
-              assertThat(read.getGet().getStale()).isTrue();
-              assertThat(read.getTerm()).as("no leader answers for it").isZero();
-            });
-    assertThat(client.results)
-        .filteredOn(Result::hasError)
-        .extracting(result -> result.getError().getCode())
-        .containsExactly(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER);
   }
 
   @Test

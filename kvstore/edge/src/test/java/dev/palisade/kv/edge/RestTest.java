@@ -12,7 +12,7 @@ class RestTest {
 
   @Test
   void itRestsUntilALeaseIsAboutToEnd() throws IOException {
-    OneNode node = OneNode.leadingAt(FeatureLevel.ANY_NODE);
+    OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
     new TextClient(node).run("grant_lease {ttl_millis: 500}");
     node.pass(100);
     assertThat(node.edge.mayRest(REST_NANOS)).as("after an entry").isFalse();

@@ -31,7 +31,6 @@ import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.SetQuotaRequest;
 import dev.palisade.proto.kv.WatchItem;
-import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -317,7 +316,7 @@ class RolesAtTheEdgeTest {
     root.send(change(ChangeAccessRequest.newBuilder().setDropPrincipal("bob")).setId(++lastId));
     Error byTheLog = run(bob, putOnce(session, 1)).getError();
     Error byTheLeader = run(bob, putOnce(session, 1)).getError();
-    Error ofANewPut = run(bob, putOnce(session, 2)).getError();
+    Error ofANewPut = run(bob, TestClient.put(0, "a", "1")).getError();
 
     assertThat(List.of(byTheLog, byTheLeader, ofANewPut))
         .allMatch(error -> error.getCode() == ErrorCode.UNKNOWN_CALLER)
@@ -433,14 +432,9 @@ class RolesAtTheEdgeTest {
     assertThat(eve.items.getLast().getRevision().getTokensList()).isEmpty();
   }
 
-  /** An older replica would deny the entry that the others apply. */
   @Test
-  void aCommonNameEntersTheLogOnlyOnceAllReplicasKnowSuchCallers() throws IOException {
+  void aCallerByCommonNameWrites() throws IOException {
     Proof named = new Proof.Certificate("CN=root", "root");
-    enforceRolesOn(OneNode.leadingAt(FeatureLevel.IN_PLACE - 1));
-    assertThat(
-            run(new TestClient(node, named), TestClient.put(0, "a", "1")).getError().getMessage())
-        .contains("feature level");
 
     enforceRolesOn(OneNode.atTheNewestLevel());
     assertThat(run(new TestClient(node, named), TestClient.put(0, "a", "1")).hasPut()).isTrue();

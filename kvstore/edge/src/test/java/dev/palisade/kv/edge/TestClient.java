@@ -23,6 +23,10 @@ public final class TestClient extends Connection implements ResultStream {
   public final List<String> events = new ArrayList<>();
   public final ClientStream stream;
   public boolean needsOrder = true;
+
+  /** Whether it finds the leader itself, and waits for none. */
+  public boolean wantsRedirect;
+
   boolean takes = true;
   String network = "";
 
@@ -57,7 +61,7 @@ public final class TestClient extends Connection implements ResultStream {
 
   /** Sends a batch. */
   public void send(Operation.Builder... operations) {
-    OperationBatch.Builder batch = OperationBatch.newBuilder();
+    OperationBatch.Builder batch = OperationBatch.newBuilder().setRedirect(wantsRedirect);
     for (Operation.Builder each : operations) {
       batch.addOperations(each);
     }

@@ -198,7 +198,7 @@ public final class StateBuilder {
     }
     try (RocksState state = RocksState.open(folder)) {
       KvStateMachine machine = new KvStateMachine(state.store());
-      if (machine.featureLevel() > FeatureLevel.newest()) {
+      if (FeatureLevel.isTooNew(machine.featureLevel())) {
         throw new IOException(
             "the data has feature level %d, and this program supports %d; use a newer version"
                 .formatted(machine.featureLevel(), FeatureLevel.newest()));

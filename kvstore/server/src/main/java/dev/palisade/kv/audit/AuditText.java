@@ -1,8 +1,9 @@
 package dev.palisade.kv.audit;
 
+import com.google.common.base.Utf8;
+import com.google.common.primitives.UnsignedLong;
+import com.google.gson.JsonObject;
 import dev.palisade.kv.edge.audit.AuditedAction;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -19,33 +20,34 @@ final class AuditText {
   }
 
   String of(long number, Instant at, AuditedAction action) {
-    StringBuilder json = begin(number, at, action.operation());
-    text(json, "who", action.principal());
-    text(json, "from", action.from());
+    JsonObject json = begin(number, at, action.operation());
+    json.addProperty("who", action.principal());
+    json.addProperty("from", action.from());
     if (action.subject().length > 0) {
-      text(json, "subject", subject(action.subject()));
+      json.addProperty("subject", subject(action.subject()));
     }
     if (action.others() > 0) {
-      json.append(",\"others\":").append(action.others());
+      json.addProperty("others", action.others());
     }
-    text(json, "decision", action.decision());
+    json.addProperty("decision", action.decision());
     if (!action.evidence().isEmpty()) {
-      text(json, "evidence", hashesKeys ? "left out, since it may name keys" : action.evidence());
+      json.addProperty(
+          "evidence", hashesKeys ? "left out, since it may name keys" : action.evidence());
     }
     if (action.revision() != 0) {
-      json.append(",\"revision\":").append(action.revision());
+      json.addProperty("revision", action.revision());
     }
     if (action.hlc() != 0) {
-      json.append(",\"hlc\":").append(Long.toUnsignedString(action.hlc()));
+      json.addProperty("hlc", UnsignedLong.fromLongBits(action.hlc()));
     }
-    return json.append('}').toString();
+    return json.toString();
   }
 
   /** The first record of a file. */
   static String beginning(long number, Instant at, String previousHash) {
-    StringBuilder json = begin(number, at, AuditReader.FILE);
-    text(json, "previous", previousHash);
-    return json.append('}').toString();
+    JsonObject json = begin(number, at, AuditReader.FILE);
+    json.addProperty("previous", previousHash);
+    return json.toString();
   }
 
   /**
@@ -62,13 +64,16 @@ final class AuditText {
   }
 
   private static String counting(String what, long number, Instant at, long count) {
-    return begin(number, at, what).append(",\"count\":").append(count).append('}').toString();
+    JsonObject json = begin(number, at, what);
+    json.addProperty("count", count);
+    return json.toString();
   }
 
-  private static StringBuilder begin(long number, Instant at, String operation) {
-    StringBuilder json = new StringBuilder(256).append("{\"number\":").append(number);
-    text(json, "at", at.toString());
-    text(json, "operation", operation);
+  private static JsonObject begin(long number, Instant at, String operation) {
+    JsonObject json = new JsonObject();
+    json.addProperty("number", number);
+    json.addProperty("at", at.toString());
+    json.addProperty("operation", operation);
     return json;
   }
 
@@ -76,25 +81,8 @@ final class AuditText {
     if (hashesKeys) {
       return "sha256:" + Chain.next("", new String(bytes, StandardCharsets.ISO_8859_1));
     }
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException binary) {
-      return "0x" + HexFormat.of().formatHex(bytes);
-    }
-  }
-
-  private static void text(StringBuilder json, String name, String value) {
-    json.append(",\"").append(name).append("\":\"");
-    for (int i = 0; i < value.length(); i++) {
-      char each = value.charAt(i);
-      if (each == '"' || each == '\\') {
-        json.append('\\').append(each);
-      } else if (each < ' ' || each == 0x7F || Character.isSurrogate(each)) {
-        json.append("\\u").append(HexFormat.of().toHexDigits(each));
-      } else {
-        json.append(each);
-      }
-    }
-    json.append('"');
+    return Utf8.isWellFormed(bytes)
+        ? new String(bytes, StandardCharsets.UTF_8)
+        : "0x" + HexFormat.of().formatHex(bytes);
   }
 }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.server.bootstrap.BootstrapException;
@@ -19,7 +20,6 @@ import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.bootstrap.Identity;
-import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

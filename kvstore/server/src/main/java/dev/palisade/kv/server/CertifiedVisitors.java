@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.Visitors;
@@ -7,7 +8,6 @@ import dev.palisade.kv.http.Request;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.kv.server.port.SubjectSpellings;
-import dev.palisade.tls.Tls;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.HttpListener;
 import dev.palisade.kv.admin.Scrapes;
@@ -15,7 +16,6 @@ import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.raft.jobs.Jobs;
-import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.palisade.kv.server;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.AdminPort;
 import dev.palisade.kv.admin.HttpListener;
@@ -19,7 +20,6 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
-import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;

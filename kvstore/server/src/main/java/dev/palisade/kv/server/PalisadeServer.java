@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import static dev.palisade.kv.server.Damage.repeatAndHeed;
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.admin.Health;
@@ -85,7 +86,6 @@ import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.roster.IdHasRunException;
 import dev.palisade.raft.runtime.RaftNode;
 import dev.palisade.raft.runtime.SystemTime;
-import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -330,8 +330,7 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private List<BindableService> services(Replica<Outcome> replica, Diagnostics diagnostics) {
-    edge.adminRequests()
-        .servedBy(new LeaderActions(replica, leadership, connections, evictions.evictions()));
+    edge.adminRequests().servedBy(new LeaderActions(replica, leadership, evictions.evictions()));
     List<BindableService> services = new ArrayList<>(new OperationServices(edge).all());
     services.add(
         new NodeService(

@@ -1,19 +1,30 @@
 package dev.palisade.kv.trace;
 
 import dev.palisade.raft.replica.spi.TracedEntry;
+import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
-import io.opentelemetry.api.trace.SpanId;
-import io.opentelemetry.api.trace.TraceFlags;
-import io.opentelemetry.api.trace.TraceId;
-import io.opentelemetry.api.trace.TraceState;
-import java.util.regex.Pattern;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.propagation.TextMapGetter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts spans to traceparents of version 00 of W3C Trace Context, and back. */
 final class TraceParent {
-  private static final int TRACE_AT = 3;
-  private static final int SPAN_AT = 36;
-  private static final int FLAGS_AT = 53;
-  private static final Pattern FLAGS = Pattern.compile("[0-9a-f]{2}");
+  private static final String NAME = "traceparent";
+
+  private static final TextMapGetter<String> HEADER =
+      new TextMapGetter<>() {
+        @Override
+        public List<String> keys(String text) {
+          return List.of(NAME);
+        }
+
+        @Override
+        public @Nullable String get(@Nullable String text, String key) {
+          return key.equals(NAME) ? text : null;
+        }
+      };
 
   private TraceParent() {}
 
@@ -29,19 +40,7 @@ final class TraceParent {
 
   /** The span that it names; an invalid one if it is malformed. */
   static SpanContext parse(String text) {
-    if (text.length() != TracedEntry.TRACE_PARENT_LENGTH
-        || !text.startsWith("00-")
-        || text.charAt(SPAN_AT - 1) != '-'
-        || text.charAt(FLAGS_AT - 1) != '-') {
-      return SpanContext.getInvalid();
-    }
-    String traceId = text.substring(TRACE_AT, SPAN_AT - 1);
-    String spanId = text.substring(SPAN_AT, FLAGS_AT - 1);
-    String flags = text.substring(FLAGS_AT);
-    if (!TraceId.isValid(traceId) || !SpanId.isValid(spanId) || !FLAGS.matcher(flags).matches()) {
-      return SpanContext.getInvalid();
-    }
-    return SpanContext.createFromRemoteParent(
-        traceId, spanId, TraceFlags.fromHex(flags, 0), TraceState.getDefault());
+    Context named = W3CTraceContextPropagator.getInstance().extract(Context.root(), text, HEADER);
+    return Span.fromContext(named).getSpanContext();
   }
 }

@@ -61,7 +61,7 @@ class AuditLogTest {
     List<String> lines = new ArrayList<>();
     assertThat(read(lines).records()).isEqualTo(4);
     assertThat(lines.get(1)).startsWith("{\"number\":2,").contains("\"subject\":\"a\"");
-    assertThat(lines.get(2)).contains("\"subject\":\"quote\\\" and \\u000a\"");
+    assertThat(lines.get(2)).contains("\"subject\":\"quote\\\" and \\n\"");
     assertThat(lines.get(3)).startsWith("{\"number\":4,").contains("token 3 of fence 'f' is stale");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");

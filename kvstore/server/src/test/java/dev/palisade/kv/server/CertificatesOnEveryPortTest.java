@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.CertificateWatch;
@@ -26,10 +28,9 @@ import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.runtime.LoopbackPorts;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -339,7 +340,7 @@ class CertificatesOnEveryPortTest {
         .setClusterId(CLUSTER)
         .setFrom(from)
         .setTo(1)
-        .setFeatureLevel(1)
+        .setFeatureLevel(FeatureLevel.newest())
         .build();
   }
 

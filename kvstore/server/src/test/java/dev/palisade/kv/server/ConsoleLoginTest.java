@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.ConsoleKeys;
 import dev.palisade.kv.server.service.NodeStorage;
@@ -19,8 +21,6 @@ import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.runtime.LoopbackPorts;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.service.NodeStorage;
 import dev.palisade.kv.state.store.MemoryStore;
@@ -17,8 +19,6 @@ import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.runtime.LoopbackPorts;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;

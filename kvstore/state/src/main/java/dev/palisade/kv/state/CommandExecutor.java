@@ -47,11 +47,9 @@ import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.raft.EntryId;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +100,6 @@ final class CommandExecutor {
       Ownership ownership,
       MembershipRow membership) {
     this.membership = membership;
-    BooleanSupplier drains = membership::drains;
     this.position = position;
     this.keyspace = history.keyspace();
     this.past = history.past();
@@ -114,7 +111,7 @@ final class CommandExecutor {
     this.ownership = ownership;
     leased = ownership.leased();
     revisions = new Revisions(position, history.log());
-    fenceRoom = new FenceRoom(fences, protections, ownership.locks(), drains);
+    fenceRoom = new FenceRoom(fences, protections, ownership.locks(), membership::rules);
     lockCommands =
         new LockCommands(fences, fenceRoom, ownership.leases(), ownership.locks(), revisions);
     fenceCommands =
@@ -127,7 +124,8 @@ final class CommandExecutor {
     LeaseCommands.LockQueues queues =
         new LeaseCommands.LockQueues(fences, ownership.locks(), lockCommands);
     leaseCommands =
-        new LeaseCommands(ownership.leases(), leased, keyspace, revisions, queues, drains);
+        new LeaseCommands(
+            ownership.leases(), leased, keyspace, revisions, queues, membership::rules);
   }
 
   /** The versions of keys, newest and older. */
@@ -228,7 +226,7 @@ final class CommandExecutor {
         before + made,
         before);
     etcdTurns.finish();
-    return outcome instanceof Outcome.NoRoom(var message) && !membership.drains()
+    return outcome instanceof Outcome.NoRoom(var message) && !membership.rules().answersNoRoom()
         ? new Outcome.Invalid(message)
         : outcome;
   }
@@ -239,7 +237,7 @@ final class CommandExecutor {
     if (!(request.command() instanceof Command.RevokeLease(var id, _))) {
       return needs;
     }
-    Lease lease = hasLegacyRules() ? null : ownership.leases().find(id);
+    Lease lease = membership.rules().guardsRevokes() ? ownership.leases().find(id) : null;
     if (lease == null || !caller.owner().equals(ownership.ownerOf(id))) {
       needs.addFirst(new Need.OfCluster(Verb.LEASE));
     }
@@ -335,7 +333,7 @@ final class CommandExecutor {
     }
     KeyReader reader = new KeyReader(keyspace, past, budget);
     Outcome outcome =
-        hasLegacyRules() && write.dialect() != Dialect.WHOLE
+        !membership.rules().hasOneTransaction() && write.dialect() != Dialect.WHOLE
             ? runFlat(write, reader)
             : runSteps(write, reader);
     if (outcome instanceof Refused) {
@@ -353,7 +351,7 @@ final class CommandExecutor {
             reader,
             lock -> holderOf(lock, reader),
             fenceCommands::proves,
-            membership.featureLevel());
+            membership.rules());
     Refused refusal = txn.runKeySteps(new KeyWrites(keyspace, protections, leased, reader, proofs));
     refusal = refusal != null ? refusal : keyspace.overQuota();
     if (refusal == null) {
@@ -383,13 +381,9 @@ final class CommandExecutor {
   }
 
   private byte[] holderOf(LockKeys lock, KeyReader reader) {
-    return hasLegacyRules()
-        ? OldestKey.of(lock, reader)
-        : LockHolder.of(lock, reader, past.restoredAt(), membership.featureLevel());
-  }
-
-  private boolean hasLegacyRules() {
-    return membership.featureLevel() < FeatureLevel.ONE_TRANSACTION;
+    return membership.rules().hasOneTransaction()
+        ? LockHolder.of(lock, reader, past.restoredAt(), membership.rules())
+        : OldestKey.of(lock, reader);
   }
 
   private Outcome outcomeOf(Command.Write write, StepResult.Chosen root) {
@@ -457,7 +451,7 @@ final class CommandExecutor {
     }
     if (command instanceof Command.DropPrincipal(var principal)
         && outcome instanceof Outcome.AccessChanged
-        && membership.drains()) {
+        && membership.rules().endsSessionsOfDroppedPrincipals()) {
       sessions.closeAllOf(
           principal); // Its leases run out, because their holders rely on their time.
     }

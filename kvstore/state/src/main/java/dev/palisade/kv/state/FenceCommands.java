@@ -16,7 +16,6 @@ import dev.palisade.kv.state.keys.Revisions;
 import dev.palisade.kv.state.lock.FenceRoom;
 import dev.palisade.kv.state.lock.LockCommands;
 import dev.palisade.kv.state.store.MembershipRow;
-import dev.palisade.raft.FeatureLevel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -46,17 +45,14 @@ final class FenceCommands {
     this.membership = membership;
   }
 
-  private boolean isStrict() {
-    return membership.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
-  }
-
   /**
    * Whether one of these live tokens passes a protection by this fence. A reader's does not, since
    * other readers rely on the data. Holders of permits have agreed to work side by side.
    */
   boolean proves(String fence, List<Guard> tokens) {
     for (Guard token : tokens) {
-      if (token.fence().equals(fence) && !(isStrict() && lockCommands.isOfReader(token))) {
+      if (token.fence().equals(fence)
+          && !(membership.rules().provesStrictly() && lockCommands.isOfReader(token))) {
         return true;
       }
     }
@@ -90,7 +86,9 @@ final class FenceCommands {
   private boolean yieldsToHolder(Command.Grant grant) {
     return grant.onlyIfFree()
         ? fences.hasLiveToken(grant.fence())
-        : isStrict() && !grant.force() && lockCommands.isHeld(grant.fence());
+        : membership.rules().protectsHeldLocks()
+            && !grant.force()
+            && lockCommands.isHeld(grant.fence());
   }
 
   Outcome.Granted mint(Command.Grant grant) {
@@ -230,7 +228,7 @@ final class FenceCommands {
     // The caller may not be allowed to see the key of a lock.
     String what = before instanceof Protector.Fence(var fence) ? "fence '" + fence + "'" : "a lock";
     String advice =
-        isStrict()
+        membership.rules().replacesProtections()
             ? "to change that, use 'palisade fence protect --replace'"
             : "unprotect it first";
     return before.equals(by)

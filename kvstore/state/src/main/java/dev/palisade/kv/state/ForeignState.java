@@ -15,9 +15,9 @@ import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,7 +91,7 @@ public final class ForeignState {
 
   /** Sets the roles and principals, once. */
   public void access(Policy policy) {
-    new Access(hash, () -> true, () -> 0).inherit(policy, batch);
+    new Access(hash, () -> Rules.IMPORTED, () -> 0).inherit(policy, batch);
   }
 
   /** Writes the rest; the caller flushes the store. */
@@ -103,7 +103,7 @@ public final class ForeignState {
     byte[] imported = new byte[Long.BYTES];
     BigEndian.putLong(imported, 0, importedRevision);
     batch.put(Layout.IMPORTED_KEY, imported);
-    new MembershipRow(hash).inherit(FeatureLevel.IN_PLACE, batch);
+    new MembershipRow(hash).inherit(Rules.IMPORTED, batch);
     batch.put(Layout.POSITION_KEY, position.row(hash));
     writeOut();
     return findings;

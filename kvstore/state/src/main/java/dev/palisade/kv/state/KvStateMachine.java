@@ -45,6 +45,7 @@ import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.RevisionJump;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.Store;
@@ -53,7 +54,6 @@ import dev.palisade.kv.state.store.TermStarts;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.clock.Hlc;
@@ -160,8 +160,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     this.bounds = bounds;
     hash = position.open(store);
     log = new RevisionLog(hash);
-    pieces =
-        new PieceWriter(store, sizes.pieceKeys(), () -> featureLevel() >= FeatureLevel.ANY_SIZE);
+    pieces = new PieceWriter(store, sizes.pieceKeys(), () -> rules().takesAnySize());
     keyspace = new Keyspace(store, hash, log, sizes, pieces);
     epochs = new Epochs(hash);
     gaps = new RevisionGaps(position, epochs, log.recent());
@@ -171,16 +170,16 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     fences = new Fences(store, hash, bounds.fences());
     protections = new Protections(hash, bounds);
     membership = new MembershipRow(hash);
-    access = new Access(hash, membership::drains, () -> position.revision);
+    access = new Access(hash, membership::rules, () -> position.revision);
     ownership = new Ownership(store, hash, bounds, sizes, fences, membership);
-    sessions = new Sessions(hash, bounds, membership::drains);
+    sessions = new Sessions(hash, bounds, membership::rules);
     boolean isFromEtcd = store.get(Layout.IMPORTED_KEY) != null;
     foreignLeases =
         new ForeignLeases(isFromEtcd, membership, ownership.leases(), ownership.leased());
     var guarding = new CommandExecutor.Guarding(fences, protections, access, foreignLeases);
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
     executor = new CommandExecutor(position, versions, guarding, sessions, ownership, membership);
-    reads = new Reads(store, fences, executor.liveTokens(), membership::featureLevel);
+    reads = new Reads(store, fences, executor.liveTokens(), membership::rules);
     epochs.load(store);
     gaps.load(store);
     termStarts.load(store);
@@ -196,7 +195,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     membership.load(store);
     pendingJump = RevisionJump.pendingIn(store);
     sweep = new Sweep(store, position, hash, epochs, pieces);
-    if (position.isSweeping() && !sweepsInSteps()) {
+    if (position.isSweeping() && !rules().sweepsInSteps()) {
       sweep.run();
     }
     publishSweep();
@@ -215,7 +214,12 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The feature level whose rules apply to the next entry. Any thread. */
   public int featureLevel() {
-    return membership.featureLevel();
+    return rules().level();
+  }
+
+  /** The rules that apply to the next entry. Any thread. */
+  public Rules rules() {
+    return membership.rules();
   }
 
   @Override
@@ -529,7 +533,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
     beforeCall = progress();
     List<Outcome> outcomes = new ArrayList<>(entries.size());
-    RequestLimits sizes = RequestLimits.atLevel(featureLevel());
+    RequestLimits sizes = RequestLimits.of(rules());
     List<DecodedEntry> decoded = DecodedEntry.allOf(entries, sizes);
     keyspace.prefetch(DecodedEntry.keysOf(decoded));
     answeredBytes = 0;
@@ -548,7 +552,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
           entry.id().index(),
           position.appliedIndex);
       // An earlier entry of this batch may have raised the level.
-      RequestLimits now = RequestLimits.atLevel(featureLevel());
+      RequestLimits now = RequestLimits.of(rules());
       outcomes.add(apply(entry, now.equals(sizes) ? decoded.get(i) : DecodedEntry.of(entry, now)));
     }
     if (!entries.isEmpty()) {
@@ -572,14 +576,6 @@ public final class KvStateMachine implements StateMachine<Outcome> {
           case Command.EndHoldings _ -> true;
           default -> false;
         };
-  }
-
-  private boolean sweepsInSteps() {
-    return featureLevel() >= FeatureLevel.SWEEP_IN_STEPS;
-  }
-
-  private boolean leavesGaps() {
-    return featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
   }
 
   private void publishSweep() {
@@ -609,24 +605,24 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       }
     } else if (entry.kind() == EntryKind.MEMBERSHIP) {
       membership.change(entry.payload(), batch);
-      if (featureLevel() >= FeatureLevel.DRAINING) {
+      if (rules().identifiesCluster()) {
         epochs.identify(hlc, batch);
       }
-    } else if (entry.gapMillis().isPresent() && leavesGaps()) {
+    } else if (entry.gapMillis().isPresent() && rules().leavesGaps()) {
       writeOut(); // The revisions of a batch follow each other.
       gaps.leaveForLeader(entry.gapMillis().getAsLong(), hlc, batch);
     }
-    if (featureLevel() >= FeatureLevel.ONE_HISTORY) {
+    if (rules().recordsTermsAndClocks()) {
       termStarts.note(entry, batch);
       clockFaults.note(entry, position.lastHlc, hlc, batch);
     }
     position.lastHlc = hlc;
     position.appliedIndex = entry.id().index();
     position.appliedTerm = entry.id().term();
-    if (sweepsInSteps() && outcome instanceof Outcome.Compacted && decoded.isCompaction()) {
+    if (rules().sweepsInSteps() && outcome instanceof Outcome.Compacted && decoded.isCompaction()) {
       sweep.step(batch, bounds.sweptChanges());
       epochs.joinGapsUpTo(position.sweptRevision, batch);
-    } else if (position.isSweeping() && !sweepsInSteps()) {
+    } else if (position.isSweeping() && !rules().sweepsInSteps()) {
       // Write the decision first, so that an interrupted sweep is noticed and continues.
       writeOut();
       sweep.run();
@@ -660,11 +656,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    * {@link #stateHash} stays the same until the next entry.
    */
   public void continueIn(Continuation continuation) {
-    RevisionJump jump = continuation.jumpOf(featureLevel(), position.revision);
+    RevisionJump jump = continuation.jumpOf(rules(), position.revision);
     pendingJump = jump;
     gaps.omitNext(continuation == Continuation.KEPT_REVISIONS, batch);
-    if (jump == RevisionJump.SMALL && featureLevel() < FeatureLevel.ONE_HISTORY) {
-      membership.inherit(FeatureLevel.ONE_HISTORY, batch); // An older version would jump otherwise.
+    if (jump == RevisionJump.SMALL && !rules().jumpsLittle()) {
+      membership.inherit(Rules.OF_SMALL_JUMP, batch); // An older version would jump otherwise.
     }
     if (jump != null) {
       batch.put(Layout.RESTORED_KEY, jump.row());
@@ -707,7 +703,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     }
     // No leader writes this. The programs before that level cannot read it, and change nothing.
     int needed = request.featureLevel();
-    if (needed > featureLevel() && needed >= FeatureLevel.ANY_NODE) {
+    if (!rules().reads(needed)) {
       return new Outcome.Invalid(
           "this command needs feature level "
               + needed
@@ -717,7 +713,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     if (executor.readsRows(request.command()) || foreignLeases.readsRows(request, policy())) {
       writeOut();
     }
-    if (leavesGaps() && gaps.isNeededBefore(request.command(), hlc)) {
+    if (rules().leavesGaps() && gaps.isNeededBefore(request.command(), hlc)) {
       writeOut(); // The revisions of a batch follow each other.
       gaps.leaveForFirstToken(hlc, batch);
     }
@@ -732,7 +728,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     boolean lacksRoom =
         answerBytes < Limits.ANSWER_BYTES
             && request.answer() == Request.Answer.WHOLE
-            && membership.drains();
+            && rules().answersNoRoom();
     AnswerBudget answer =
         lacksRoom
             ? AnswerBudget.smallOrNothing(request.room())
@@ -798,7 +794,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     sessions.write(batch, position.appliedIndex);
     batch.put(Layout.POSITION_KEY, position.row(hash));
     pieces.write(batch);
-    if (featureLevel() >= FeatureLevel.BLOB_FILES) {
+    if (rules().allowsBlobFiles()) {
       store.allowBlobFiles();
     }
     batch = new Batch();

@@ -17,12 +17,13 @@ import dev.palisade.kv.state.lock.Locks;
 import dev.palisade.kv.state.lock.Place;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class LeaseCommands {
   private final Keyspace keyspace;
   private final Revisions revisions;
   private final LockQueues queues;
-  private final BooleanSupplier drains;
+  private final Supplier<Rules> rules;
 
   /** Locks, and the fences whose tokens they hold. */
   record LockQueues(Fences fences, Locks locks, LockCommands commands) {}
@@ -50,13 +51,13 @@ final class LeaseCommands {
       Keyspace keyspace,
       Revisions revisions,
       LockQueues queues,
-      BooleanSupplier drains) {
+      Supplier<Rules> rules) {
     this.leases = leases;
     this.leased = leased;
     this.keyspace = keyspace;
     this.revisions = revisions;
     this.queues = queues;
-    this.drains = drains;
+    this.rules = rules;
   }
 
   /**
@@ -150,7 +151,7 @@ final class LeaseCommands {
               "limit of %,d leases reached; revoke some, or wait until some expire",
               shares.limit()));
     }
-    if (drains.getAsBoolean() && shares.isUsedUpBy(owner)) {
+    if (rules.get().sharesLimits() && shares.isUsedUpBy(owner)) {
       return new Outcome.NoRoom(
           String.format(
               Locale.ROOT,

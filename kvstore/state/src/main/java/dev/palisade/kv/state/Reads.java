@@ -17,10 +17,11 @@ import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
 import dev.palisade.kv.state.keys.Transaction;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * Answers queries: between two batches on the applying thread, or on a {@link StateView}. Not
@@ -28,7 +29,7 @@ import java.util.function.LongFunction;
  *
  * @param tokens judges tokens, since the rows of a fence do not say who shares its lock
  */
-record Reads(Store store, Fences fences, LiveTokens tokens, IntSupplier featureLevel) {
+record Reads(Store store, Fences fences, LiveTokens tokens, Supplier<Rules> rules) {
 
   /** If the pause throws, a further call with the same query and reader continues the work. */
   Answer answer(Query query, KeyReader reader, Runnable pause) {
@@ -51,8 +52,7 @@ record Reads(Store store, Fences fences, LiveTokens tokens, IntSupplier featureL
         boolean live = token > 0 && tokens.isLive().test(new Guard(fence, token));
         yield new Answer.FenceChecked(live, state, reader.revision());
       }
-      case Query.ListFences list ->
-          FenceList.page(store, list, reader.revision(), featureLevel.getAsInt());
+      case Query.ListFences list -> FenceList.page(store, list, reader.revision(), rules.get());
       case Query.PastOfFence(var fence) -> {
         FenceHistory history = FenceHistoryRow.read(store, fence);
         List<Long> live =

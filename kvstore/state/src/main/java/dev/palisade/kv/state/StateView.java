@@ -21,6 +21,7 @@ import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MembershipRow;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.Scratch;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
@@ -69,7 +70,7 @@ public final class StateView implements AutoCloseable {
     this.epochs = epochs.copy(unused);
     keyspace = new Keyspace(snapshot, unused, new RevisionLog(unused));
     past = new RevisionHistory(snapshot, position, epochs);
-    reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens, this::featureLevel);
+    reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens, this::rules);
   }
 
   /** Creates a view of a store with complete batches, as the state machine writes them. */
@@ -115,18 +116,18 @@ public final class StateView implements AutoCloseable {
 
   /** The first protected prefixes. */
   public List<Query.Protection> protections(int most) {
-    return FenceList.firstProtections(snapshot, most, featureLevel());
+    return FenceList.firstProtections(snapshot, most, rules());
   }
 
   /** Searches for the locks that clients build from keys. */
   public KeyLocks keyLocks() {
-    return new KeyLocks(snapshot, keyspace, featureLevel());
+    return new KeyLocks(snapshot, keyspace, rules());
   }
 
-  private int featureLevel() {
+  private Rules rules() {
     MembershipRow membership = new MembershipRow(new StateHash(0, 0));
     membership.load(snapshot);
-    return membership.featureLevel();
+    return membership.rules();
   }
 
   /** Prepares to read what an answer has left out, in pieces of this size. */

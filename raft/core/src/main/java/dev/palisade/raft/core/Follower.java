@@ -340,7 +340,7 @@ final class Follower implements Role {
     owesReply = durable < verifiedIndex;
     acknowledgedIndex = Math.min(durable, reusedTerm.trustedIndex());
     reply(new Message.AppendReply(state.term(), acknowledgedIndex, state.isPatient()));
-    outdated.reached(durable, announcedIndex);
+    outdated.reached(durable);
   }
 
   private long durableOfVerified() {
@@ -371,14 +371,12 @@ final class Follower implements Role {
       return;
     }
     // An older copy of this log may have other entries at the acknowledged indexes.
-    EntryId acknowledged = heartbeat.acknowledged();
-    if (state.log().last().term() == state.term()
-        || (acknowledged != null && state.log().holds(acknowledged))) {
+    if (state.log().last().term() == state.term() || state.log().holds(heartbeat.acknowledged())) {
       verifiedIndex = Math.max(verifiedIndex, commitIndex);
     }
     if (!state.has(LogFlag.DIVERGED)) {
       state.commitTo(Math.min(commitIndex, verifiedIndex));
-      outdated.reached(durableOfVerified(), announcedIndex);
+      outdated.reached(durableOfVerified());
     }
   }
 

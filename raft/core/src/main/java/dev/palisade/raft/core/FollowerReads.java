@@ -1,6 +1,5 @@
 package dev.palisade.raft.core;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.SeededRandom;
 import java.util.ArrayList;
@@ -36,9 +35,9 @@ final class FollowerReads {
     requestId = new SeededRandom(~seed).below(MessageCheck.MAX_NUMBER / 2);
   }
 
-  /** Adds reads, or refuses them if there is no leader that understands the request. */
+  /** Adds reads, or refuses them if there is no leader. */
   void add(@Nullable NodeId leader, long readId, long asOfHlc) {
-    if (leader == null || state.membership().featureLevel() < FeatureLevel.ANY_NODE) {
+    if (leader == null) {
       state.emit(new Effect.RefuseRead(readId, Effect.Refusal.NOT_LEADER));
       return;
     }

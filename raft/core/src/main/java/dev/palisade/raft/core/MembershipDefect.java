@@ -1,7 +1,6 @@
 package dev.palisade.raft.core;
 
 import dev.palisade.raft.Eviction;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
@@ -37,10 +36,6 @@ final class MembershipDefect {
       }
     }
     for (Eviction eviction : target.evictions()) {
-      if (current.featureLevel() < FeatureLevel.DRAINING) {
-        return "the membership records evictions from feature level %d on, and the cluster is at %d"
-            .formatted(FeatureLevel.DRAINING, current.featureLevel());
-      }
       if (!target.after(current).isRetired(eviction.node())) {
         return eviction.node() + " cannot be evicted unless it is removed";
       }
@@ -58,10 +53,6 @@ final class MembershipDefect {
       MemberAddress address = all.get(member);
       if (address == null || address.equals(current.addresses().get(member))) {
         continue;
-      }
-      if (address.profile() != null && current.featureLevel() < FeatureLevel.IN_PLACE) {
-        return "members have names and URLs from feature level %d on, and the cluster is at %d; upgrade and start every member"
-            .formatted(FeatureLevel.IN_PLACE, current.featureLevel());
       }
       String defect = ofAddress(member, address, next);
       if (defect != null) {
@@ -88,8 +79,7 @@ final class MembershipDefect {
   }
 
   private static boolean succeeds(Membership next, NodeId learner, NodeId voter) {
-    return next.featureLevel() >= FeatureLevel.SUCCESSORS
-        && !next.isVoter(learner)
+    return !next.isVoter(learner)
         && next.isVoter(voter)
         && next.profileOf(learner) instanceof MemberProfile own
         && !own.name().isEmpty()

@@ -3,7 +3,6 @@ package dev.palisade.raft.core;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.Snapshot;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The messages between replicas. Every message carries its sender's term, except that a {@link
@@ -81,17 +80,11 @@ public sealed interface Message {
    * @param commitIndex limited to the entries known to match at the receiver
    * @param round of ReadIndex, rising within a leader's term, never reused
    * @param acknowledged the last entry that the receiver has acknowledged to this leader; with term
-   *     0 if the leader's log starts after it. Null from a leader of release 0.4.0 or older
-   * @param committed the leader's last committed entry; {@link EntryId#ZERO} from such a leader
+   *     0 if the leader's log starts after it
+   * @param committed the leader's last committed entry
    */
-  record Heartbeat(
-      long term, long commitIndex, long round, @Nullable EntryId acknowledged, EntryId committed)
-      implements FromLeader {
-    /** As an older leader sends it. */
-    public Heartbeat(long term, long commitIndex, long round) {
-      this(term, commitIndex, round, null, EntryId.ZERO);
-    }
-  }
+  record Heartbeat(long term, long commitIndex, long round, EntryId acknowledged, EntryId committed)
+      implements FromLeader {}
 
   /** Answer to a {@link Heartbeat} with its round. */
   record HeartbeatReply(long term, long round) implements Answer {}

@@ -203,10 +203,9 @@ final class MessageCheck {
   private static @Nullable String ofClaim(Message.Heartbeat heartbeat) {
     EntryId acknowledged = heartbeat.acknowledged();
     boolean fits =
-        acknowledged == null
-            || (heartbeat.commitIndex() <= acknowledged.index()
-                && heartbeat.commitIndex() <= heartbeat.committed().index()
-                && Math.max(acknowledged.term(), heartbeat.committed().term()) <= heartbeat.term());
+        heartbeat.commitIndex() <= acknowledged.index()
+            && heartbeat.commitIndex() <= heartbeat.committed().index()
+            && Math.max(acknowledged.term(), heartbeat.committed().term()) <= heartbeat.term();
     return fits ? null : "the numbers of a heartbeat contradict each other: " + heartbeat;
   }
 

@@ -1,7 +1,6 @@
 package dev.palisade.raft.core;
 
 import dev.palisade.raft.Endpoint;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
@@ -110,9 +109,7 @@ public final class NamedMembers {
 
   /** Whether the membership has all that it will take of this node's announcement. */
   public static boolean isPublished(Membership now, NodeId node, MemberAddress announced) {
-    return now.featureLevel() >= FeatureLevel.IN_PLACE
-        && now.isMember(node)
-        && publication(now, node, announced).isEmpty();
+    return now.isMember(node) && publication(now, node, announced).isEmpty();
   }
 
   /** Whether the node is a learner that the leader will promote unasked. */

@@ -2,7 +2,6 @@ package dev.palisade.raft.core;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.LogFlag;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How a follower notices that its log is an older copy, and catches up with one leader. It does not
@@ -32,9 +31,6 @@ final class OutdatedLog {
   /** The leader's last index when it confirmed; it covers all that this replica acknowledged. */
   private long neededIndex = NONE;
 
-  /** The commit index of a leader that is too old to confirm anything; otherwise none. */
-  private long olderLeadersIndex = NONE;
-
   OutdatedLog(ReplicaState state) {
     this.state = state;
   }
@@ -42,7 +38,6 @@ final class OutdatedLog {
   /** Examines a message of the leader before anything else answers it. */
   void examine(Message.FromLeader message) {
     if (message instanceof Message.Heartbeat heartbeat) {
-      olderLeadersIndex = heartbeat.acknowledged() == null ? heartbeat.commitIndex() : NONE;
       if (reliesOnMissing(heartbeat) && !isExplainedByDamage(heartbeat.acknowledged())) {
         state.raise(LogFlag.OUTDATED);
       }
@@ -54,23 +49,20 @@ final class OutdatedLog {
   /** Whether the leader has an acknowledgement of an entry that is not durable here. */
   boolean reliesOnMissing(Message.Heartbeat heartbeat) {
     EntryId entry = heartbeat.acknowledged();
-    long index = entry == null ? heartbeat.commitIndex() : entry.index();
-    return index > state.durability().durableIndex()
-        || (entry != null
-            && entry.term() > 0
-            && index > state.log().baseIndex()
+    return entry.index() > state.durability().durableIndex()
+        || (entry.term() > 0
+            && entry.index() > state.log().baseIndex()
             && !state.log().holds(entry));
   }
 
-  private boolean isExplainedByDamage(@Nullable EntryId acknowledged) {
+  private boolean isExplainedByDamage(EntryId acknowledged) {
     EntryId lostUpTo = state.lostUpTo();
-    return lostUpTo != null
-        && (acknowledged == null || lostUpTo.isAtLeastAsUpToDateAs(acknowledged));
+    return lostUpTo != null && lostUpTo.isAtLeastAsUpToDateAs(acknowledged);
   }
 
   /** Keeps O1. */
   boolean awaitsConfirmation() {
-    return state.has(LogFlag.OUTDATED) && neededIndex == NONE && olderLeadersIndex == NONE;
+    return state.has(LogFlag.OUTDATED) && neededIndex == NONE;
   }
 
   /** The answer to a heartbeat while it {@link #awaitsConfirmation}. */
@@ -84,17 +76,12 @@ final class OutdatedLog {
     return new Message.Outdated(state.term(), state.log().idAt(state.commitIndex()), nonce, round);
   }
 
-  /**
-   * The log is durable, and known to be the leader's, up to this index.
-   *
-   * @param announcedIndex the leader's commit index, as far as it is known
-   */
-  void reached(long index, long announcedIndex) {
+  /** The log is durable, and known to be the leader's, up to this index. */
+  void reached(long index) {
     if (!state.has(LogFlag.OUTDATED) || awaitsConfirmation()) {
       return;
     }
-    long needed = neededIndex == NONE ? Math.max(olderLeadersIndex, announcedIndex) : neededIndex;
-    if (index >= needed && state.log().termAt(index) == state.term()) {
+    if (index >= neededIndex && state.log().termAt(index) == state.term()) {
       state.lower(LogFlag.OUTDATED);
     }
   }

@@ -1,6 +1,5 @@
 package dev.palisade.raft.core;
 
-import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 
 /**
@@ -48,8 +47,7 @@ final class ReusedTerm {
           !entries.isEmpty()
               && entries.termAt(entries.lastIndex()) == term
               && state.log().holds(base);
-      case Message.Heartbeat heartbeat ->
-          !(heartbeat.acknowledged() instanceof EntryId entry) || entry.term() == heartbeat.term();
+      case Message.Heartbeat heartbeat -> heartbeat.acknowledged().term() == heartbeat.term();
       case Message.InstallSnapshot _ -> true;
       case Message.ReadIndexReply _, Message.TimeoutNow _, Message.Confirmed _ -> false;
     };

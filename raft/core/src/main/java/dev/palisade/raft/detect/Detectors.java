@@ -78,7 +78,6 @@ public final class Detectors {
   private final Lateness lateness = new Lateness();
   private final Absences absences = new Absences();
   private final Probes probes;
-  private boolean allProbe;
   private long extraTimeoutNanos;
 
   private long ticks;
@@ -130,11 +129,6 @@ public final class Detectors {
   /** How much longer than configured the replica should wait for its peers and its disk. */
   public long extraTimeoutNanos() {
     return extraTimeoutNanos;
-  }
-
-  /** Sets whether all members answer probes. Until then, none is sent, and all are one group. */
-  public void allProbe(boolean now) {
-    allProbe = now;
   }
 
   /** When the next tick is due, by the monotonic clock. */
@@ -190,9 +184,9 @@ public final class Detectors {
    * @param voters those that may lead
    */
   public Tick tick(Moment now, Sample sample, List<NodeId> members, List<NodeId> voters) {
-    List<NodeId> group = allProbe ? Groups.of(self, members, voters) : members;
+    List<NodeId> group = Groups.of(self, members, voters);
     follow(group, now.nanos());
-    probes.tick(allProbe ? members : List.of(), now.nanos());
+    probes.tick(members, now.nanos());
     List<Change> changes = new ArrayList<>();
     Advice advice = null;
     if (ticks % TICKS_OF_A_WINDOW == 0) {

@@ -3,7 +3,6 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
@@ -272,7 +271,7 @@ final class CoreDriver<R> {
         }
       }
       case Inbox.Input.Change(_, var ended) when holdsEntries() ->
-          ended.accept(Outcome.REFUSED, "this cluster has only just been founded: try again soon");
+          ended.accept(Outcome.REFUSED, "this cluster has only just started: try again soon");
       case Inbox.Input.Change(var request, var ended) -> {
         if (requests.beginChange(ended)) {
           step(request);
@@ -421,10 +420,9 @@ final class CoreDriver<R> {
     return true;
   }
 
-  /** Whether it was meant for another term, or has an origin that a member may not understand. */
+  /** Whether it was meant for another term. */
   private boolean isMisplaced(PendingProposal<R> call) {
-    return (call.onlyInTerm() != 0 && call.onlyInTerm() != status.term())
-        || (call.origin() != null && membership.featureLevel() < FeatureLevel.ANY_NODE);
+    return call.onlyInTerm() != 0 && call.onlyInTerm() != status.term();
   }
 
   private boolean askWaitingReads() {
@@ -474,9 +472,7 @@ final class CoreDriver<R> {
   /** Timestamps never go back, so only the wall clock in an entry shows that they are far ahead. */
   private boolean proposeWallClock() {
     long stamped = entries.lastStamped();
-    if (status.role() != RoleName.LEADER
-        || membership.featureLevel() < FeatureLevel.ONE_HISTORY
-        || !clock.isFarAhead(stamped)) {
+    if (status.role() != RoleName.LEADER || holdsEntries() || !clock.isFarAhead(stamped)) {
       notedAheadMillis = 0;
       return false;
     }

@@ -1,6 +1,7 @@
 package dev.palisade.raft.replica;
 
 import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Event;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every cluster's first configuration has the oldest level. Its founders have told each other
  * what they support before they began, so the first raise waits for none of them, and nothing is
- * served until then.
+ * served until then. No program below the baseline is let in, so a stored cluster of a lower level
+ * rises to the baseline in the same way.
  */
 final class FeatureLevels {
   /** If the leader cannot change the membership now, it tries again after this time. */
@@ -35,6 +37,11 @@ final class FeatureLevels {
   private volatile int reachable = Integer.MAX_VALUE;
 
   FeatureLevels(NodeId self, int own) {
+    Invariant.check(
+        own >= FeatureLevel.BASELINE,
+        "a program supports the baseline %d, not only %d",
+        FeatureLevel.BASELINE,
+        own);
     this.self = self;
     this.own = own;
     supported.put(self, own);
@@ -76,15 +83,26 @@ final class FeatureLevels {
     return Math.max(founding, inherited);
   }
 
-  /** The level that the state must have before this node serves; 0 for any. Any thread. */
+  /** The level that the state must have before this node serves. Any thread. */
   int servingLevel(Membership membership) {
     int level = membership.featureLevel();
-    return Math.min(firstLevel(), level == FeatureLevel.OLDEST ? reachable : level);
+    int first = Math.min(firstLevel(), level == FeatureLevel.OLDEST ? reachable : level);
+    return Math.max(FeatureLevel.BASELINE, first);
+  }
+
+  /** Whether a state of this level may serve calls. Any thread. */
+  boolean servesAt(int stateLevel, Membership membership) {
+    return stateLevel >= servingLevel(membership);
   }
 
   /** Whether a leader must append no command and no other change until it has raised the level. */
   boolean awaitsFirstRaise(Membership membership) {
-    return membership.featureLevel() < servingLevel(membership);
+    return !servesAt(membership.featureLevel(), membership);
+  }
+
+  /** Whether the leaders of this membership leave gaps in the revisions. */
+  static boolean leavesGaps(Membership membership) {
+    return membership.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
   }
 
   /** The leader has committed an entry, so a raise that it had to refuse may succeed now. */
@@ -116,8 +134,7 @@ final class FeatureLevels {
     int all = own;
     int unheard = membership.featureLevel() == FeatureLevel.OLDEST ? firstLevel() : 0;
     for (NodeId member : membership.members()) {
-      int least = membership.profileOf(member) == null ? 0 : FeatureLevel.IN_PLACE;
-      all = Math.min(all, supported.getOrDefault(member, Math.max(least, unheard)));
+      all = Math.min(all, supported.getOrDefault(member, Math.max(FeatureLevel.BASELINE, unheard)));
     }
     if (all <= membership.featureLevel()) {
       return 0;

@@ -1,6 +1,5 @@
 package dev.palisade.raft.replica;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.HybridClock;
@@ -94,6 +93,6 @@ final class GapProposals {
   }
 
   private boolean applies() {
-    return isWanted && core.membership().featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+    return isWanted && FeatureLevels.leavesGaps(core.membership());
   }
 }

@@ -319,9 +319,9 @@ public final class Replica<R> {
     driver.levels().stateHas(level, membership());
   }
 
-  /** The feature level that the state must have before this node serves a call; 0 for any. */
-  public int servingLevel() {
-    return driver.levels().servingLevel(membership());
+  /** Whether a state with the rules of this feature level may serve calls. Any thread. */
+  public boolean servesAt(int stateLevel) {
+    return driver.levels().servesAt(stateLevel, membership());
   }
 
   /** A peer reports the hash of its state. */

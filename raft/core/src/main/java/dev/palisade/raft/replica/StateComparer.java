@@ -1,7 +1,6 @@
 package dev.palisade.raft.replica;
 
 import dev.palisade.raft.EntryKind;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.compare.ComparisonRounds;
@@ -71,8 +70,7 @@ final class StateComparer {
       listener.statesCompared(judged);
       proposeVerdict(judged, membership);
     }
-    boolean isKnownToAll = membership.featureLevel() >= FeatureLevel.STATE_COMPARISON;
-    if (isDue && rounds.begin(nowNanos, lastIndex) && isKnownToAll) {
+    if (isDue && rounds.begin(nowNanos, lastIndex)) {
       propose.accept(EntryKind.STATE_MARK, EntryMaker.NOTHING);
     }
     return isDue || judged != null;

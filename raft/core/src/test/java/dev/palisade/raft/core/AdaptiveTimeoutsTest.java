@@ -77,7 +77,7 @@ class AdaptiveTimeoutsTest {
     }
     assertThat(longestTimeoutMillis()).isBetween(mostMillis * 9 / 10, mostMillis);
 
-    step(new Event.Received(N2, new Message.Heartbeat(terms, 0, 1)));
+    step(new Event.Received(N2, Heartbeats.of(terms, 0, 1)));
     assertThat(longestTimeoutMillis()).isBetween(540L, 600L);
   }
 
@@ -141,7 +141,7 @@ class AdaptiveTimeoutsTest {
   private void follow(long extraMillis) {
     step(new Event.Started());
     step(new Event.TimeoutsAdvised(extraMillis * MILLI));
-    step(new Event.Received(N2, new Message.Heartbeat(1, 0, 1)));
+    step(new Event.Received(N2, Heartbeats.of(1, 0, 1)));
     step(new Event.Persisted(1));
   }
 

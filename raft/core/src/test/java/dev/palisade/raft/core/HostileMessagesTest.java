@@ -112,7 +112,6 @@ class HostileMessagesTest {
     EntryId missing = new EntryId(9, 1);
     return Stream.of(
         Arguments.of(LogFlag.OUTDATED, new Message.Heartbeat(1, 9, 1, missing, missing)),
-        Arguments.of(LogFlag.OUTDATED, new Message.Heartbeat(1, 9, 1)),
         Arguments.of(
             LogFlag.DIVERGED, new Message.Heartbeat(2, 0, 1, EntryId.ZERO, new EntryId(3, 2))));
   }
@@ -198,8 +197,7 @@ class HostileMessagesTest {
         new Message.AppendRefused(1, fine, index),
         new Message.AppendRefused(1, fine, term),
         new Message.AppendRefused(1, fine, fine),
-        new Message.Heartbeat(x, 0, 1),
-        new Message.Heartbeat(1, x, 1),
+        Heartbeats.of(x, 0, 1),
         new Message.Heartbeat(1, x, 1, fine, fine),
         new Message.Heartbeat(1, 4, 1, index, fine),
         new Message.Heartbeat(1, 4, 1, term, fine),
@@ -250,7 +248,7 @@ class HostileMessagesTest {
   void aSecondLeaderOfATermIsRefused() {
     Cluster cluster = new Cluster();
     for (NodeId from : List.of(THREE, STRANGER)) {
-      assertThat(cluster.step(TWO, new Event.Received(from, new Message.Heartbeat(1, 0, 9))))
+      assertThat(cluster.step(TWO, new Event.Received(from, Heartbeats.of(1, 0, 9))))
           .hasSize(1)
           .allMatch(Effect.MessageRefused.class::isInstance);
     }
@@ -273,7 +271,7 @@ class HostileMessagesTest {
         List.of(
             new Message.VoteReply(2, false),
             new Message.Vote(2, new EntryId(9, 1), true),
-            new Message.Heartbeat(2, 0, 1),
+            Heartbeats.of(2, 0, 1),
             new Message.TimeoutNow(2),
             new Message.AppendReply(2, 4));
     for (NodeId to : MEMBERSHIP.members()) {
@@ -304,9 +302,9 @@ class HostileMessagesTest {
   void aTermFarAheadIsBelievedOnlyOfAMajority() {
     Cluster cluster = new Cluster();
     long far = 10 * MessageCheck.MAX_TERM_JUMP;
-    cluster.step(TWO, new Event.Received(THREE, new Message.Heartbeat(far, 0, 1)));
+    cluster.step(TWO, new Event.Received(THREE, Heartbeats.of(far, 0, 1)));
     assertThat(cluster.replica(TWO).status().term()).isEqualTo(1);
-    cluster.step(TWO, new Event.Received(THREE, new Message.Heartbeat(100_000, 0, 1)));
+    cluster.step(TWO, new Event.Received(THREE, Heartbeats.of(100_000, 0, 1)));
     assertThat(cluster.replica(TWO).status().term()).as("it was away for long").isEqualTo(100_000);
     cluster.step(TWO, new Event.Received(ONE, new Message.PreVoteReply(far + 7, false)));
     assertThat(cluster.replica(TWO).status().term()).as("two of three say so").isEqualTo(far + 7);
@@ -355,7 +353,8 @@ class HostileMessagesTest {
       case 5 -> new Message.AppendReply(term, number(random, status.lastIndex()));
       case 6 -> new Message.AppendRefused(term, one, other);
       case 7 ->
-          new Message.Heartbeat(term, number(random, status.commitIndex()), random.nextLong());
+          new Message.Heartbeat(
+              term, number(random, status.commitIndex()), random.nextLong(), one, other);
       case 8 -> new Message.HeartbeatReply(term, random.nextLong(20));
       case 9 -> new Message.InstallSnapshot(term, new Snapshot(one, MEMBERSHIP, "x"));
       case 10 -> new Message.Lost(term, one);

@@ -48,7 +48,6 @@ class MembershipDefectTest {
     Eviction eviction = Eviction.decided(new NodeId(4), "it hangs");
     Membership without = Membership.ofVoters(THREE).with(eviction);
     assertThat(MembershipDefect.of(now.atFeatureLevel(3), without)).isNull();
-    assertThat(MembershipDefect.of(now.atFeatureLevel(2), without)).contains("the cluster is at 2");
     assertThat(MembershipDefect.of(now.atFeatureLevel(3), now.with(eviction)))
         .isEqualTo("n4 cannot be evicted unless it is removed");
   }

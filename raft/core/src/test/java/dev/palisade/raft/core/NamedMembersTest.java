@@ -23,13 +23,6 @@ class NamedMembersTest {
       new Status(Effect.RoleName.LEADER, 1, ONE, 1, 1, 1, 1, 1, null, List.of());
 
   @Test
-  void noNameReachesTheLogBelowItsFeatureLevel() {
-    assertThat(MembershipDefect.of(OLD, NamedMembers.add(OLD, URLS, true)))
-        .contains("feature level 8");
-    assertThat(after(OLD, ONE, named("http://a:1"))).isEqualTo(OLD);
-  }
-
-  @Test
   void aMemberWithoutUrlsGetsThemOnlyAtItsOwnAddress() {
     assertThat(after(NEW, ONE, named("http://a:1")).addresses())
         .containsEntry(ONE, named("http://a:1"));
@@ -48,14 +41,12 @@ class NamedMembersTest {
   }
 
   @Test
-  void aSuccessorSharesAnAddressFromItsLevelOnAndNeverVotesBesideItsPredecessor() {
-    Membership early = after(NEW, ONE, named("http://a:1"));
-    Membership now = early.atFeatureLevel(FeatureLevel.SUCCESSORS);
+  void aSuccessorSharesAnAddressAndNeverVotesBesideItsPredecessor() {
+    Membership now = after(NEW, ONE, named("http://a:1"));
     Membership both =
         new Membership(List.of(ONE), List.of(), List.of(TWO))
             .withAddresses(Map.of(TWO, named("http://a:1")));
 
-    assertThat(MembershipDefect.of(early, both)).contains("its own addresses");
     assertThat(MembershipDefect.of(now, both)).isNull();
     assertThat(MembershipDefect.of(both.after(now), Membership.ofVoters(List.of(ONE, TWO))))
         .contains("only vote in its place");

@@ -57,13 +57,6 @@ class ReusedTermTest {
   }
 
   @Test
-  void aLeaderOfAnOlderReleaseIsBelieved() {
-    hear(new Message.Heartbeat(2, 0, 2));
-
-    assertThat(answersTo(probeAt(LAST))).containsExactly(new Message.AppendReply(2, 5));
-  }
-
-  @Test
   void afterASilenceEvenCommittedEntriesAreNotAcknowledged() {
     hear(new Message.Heartbeat(2, 5, 2, LAST, LAST));
     assertThat(follower.status().commitIndex()).isEqualTo(5);

@@ -86,7 +86,6 @@ final class Ring {
 
   private void tick(NodeId node) {
     Detectors own = of(node);
-    own.allProbe(true);
     own.wakeUp(nowNanos);
     List<Flight> later = new ArrayList<>();
     for (Flight flight : flights) {

@@ -6,6 +6,7 @@ import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.StateMachine;
@@ -14,6 +15,7 @@ import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Effect.RoleName;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.FaultDisk;
 import dev.palisade.raft.log.SmallLog;
@@ -147,8 +149,7 @@ class AsOfReadsTest {
       run(leader);
       confirmReads(leader);
       assertThat(read.endings).isEmpty();
-      leader.receive(
-          OTHER, new Message.Heartbeat(leader.status().term() + 1, 0, 1), EntryBatch.none(1));
+      leader.receive(OTHER, Heartbeats.of(leader.status().term() + 1, 0, 1), EntryBatch.none(1));
       run(leader);
       assertThat(read.endings).containsExactly("refused NOT_LEADER");
     }
@@ -199,7 +200,7 @@ class AsOfReadsTest {
     follower.receive(
         OTHER, new Message.Append(1, EntryId.ZERO, ids, 0), new EntryBatch(ids, List.of(record)));
     run(follower);
-    follower.receive(OTHER, new Message.Heartbeat(1, index, 1), EntryBatch.none(1));
+    follower.receive(OTHER, Heartbeats.of(1, index, 1), EntryBatch.none(1));
     run(follower);
   }
 
@@ -209,13 +210,13 @@ class AsOfReadsTest {
         new Replica<>(
             new ReplicaParts<>(
                 CoreConfig.ofDefaults(SELF, Replica.NO_OP_STORED_BYTES),
-                Membership.ofVoters(voters),
+                Membership.ofVoters(voters).atFeatureLevel(FeatureLevel.BASELINE),
                 wal,
                 state,
                 new NoSnapshots(),
                 SnapshotOptions.DEFAULT,
                 Long.MAX_VALUE,
-                1,
+                FeatureLevel.BASELINE,
                 (to, message) -> sent.add(message),
                 new Clock(),
                 new Replica.Signals(nothing, nothing, nothing, nothing),

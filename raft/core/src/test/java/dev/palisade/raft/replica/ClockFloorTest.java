@@ -6,6 +6,7 @@ import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.StateMachine;
@@ -104,10 +105,14 @@ class ClockFloorTest {
       needsWallClock = true;
       propose(start(wal));
 
-      List<Entry> log = EntryCodec.decodeAll(wal.read(1, 4, 1_000).orElseThrow());
+      List<Entry> log = EntryCodec.decodeAll(wal.read(1, 5, 1_000).orElseThrow());
       assertThat(log)
           .map(Entry::wallMillis)
-          .containsExactly(OptionalLong.empty(), OptionalLong.of(wallMillis), OptionalLong.empty());
+          .containsExactly(
+              OptionalLong.empty(),
+              OptionalLong.of(wallMillis),
+              OptionalLong.of(wallMillis),
+              OptionalLong.empty());
       assertThat(Hlc.millis(log.get(1).hlc())).isGreaterThanOrEqualTo(wallMillis + HOUR_MILLIS);
     }
   }
@@ -126,13 +131,13 @@ class ClockFloorTest {
         new Replica<>(
             new ReplicaParts<>(
                 CoreConfig.ofDefaults(SELF, Replica.NO_OP_STORED_BYTES),
-                Membership.ofVoters(voters),
+                Membership.ofVoters(voters).atFeatureLevel(FeatureLevel.BASELINE),
                 wal,
                 new Stamps(),
                 new NoSnapshots(),
                 SnapshotOptions.DEFAULT,
                 Long.MAX_VALUE,
-                1,
+                FeatureLevel.BASELINE,
                 (to, message) -> {},
                 new Clock(),
                 new Replica.Signals(nothing, nothing, nothing, nothing),

@@ -6,6 +6,7 @@ import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.LogFlag;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -150,13 +151,14 @@ class EntryChainTest {
         new Replica<>(
             new ReplicaParts<>(
                 CoreConfig.ofDefaults(SELF, Replica.NO_OP_STORED_BYTES),
-                Membership.ofVoters(Arrays.asList(SELF, LEADER, new NodeId(3))),
+                Membership.ofVoters(Arrays.asList(SELF, LEADER, new NodeId(3)))
+                    .atFeatureLevel(FeatureLevel.BASELINE),
                 wal,
                 new Nothing(),
                 new NoSnapshots(),
                 SnapshotOptions.DEFAULT,
                 Long.MAX_VALUE,
-                1,
+                FeatureLevel.BASELINE,
                 (to, message) -> {},
                 new StoppedClock(),
                 new Replica.Signals(nothing, nothing, nothing, nothing),

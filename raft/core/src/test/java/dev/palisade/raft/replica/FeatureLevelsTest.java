@@ -6,6 +6,8 @@ import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 1 supports level 16, and has a state of level 15. Node 3 never answers. */
 class FeatureLevelsTest {
@@ -31,6 +33,21 @@ class FeatureLevelsTest {
 
     assertThat(levels.servingLevel(FIRST)).isEqualTo(15);
     assertThat(levels.raise(FIRST, 0).target().featureLevel()).isEqualTo(15);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 4, 9, 14})
+  void aStoredClusterServesOnlyOnceAMajorityHasRaisedItToTheBaseline(int level) {
+    Membership stored = FIRST.atFeatureLevel(level);
+    levels.stateHas(level, stored);
+    levels.supports(N2, 16, stored);
+
+    assertThat(levels.awaitsFirstRaise(stored)).isTrue();
+    assertThat(levels.servesAt(level, stored)).isFalse();
+    Membership raised = levels.raise(stored, 0).target();
+    assertThat(raised.featureLevel()).isEqualTo(15);
+    assertThat(levels.awaitsFirstRaise(raised)).isFalse();
+    assertThat(levels.servesAt(15, raised)).isTrue();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.format.EntryBatch;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ class InboxTest {
       inbox.receive(flooding, append, entries);
     }
     for (int i = 0; i < 100_000; i++) {
-      inbox.receive(flooding, new Message.Heartbeat(1, 0, i), EntryBatch.none(1));
+      inbox.receive(flooding, Heartbeats.of(1, 0, i), EntryBatch.none(1));
     }
     NodeId other = new NodeId(3);
     inbox.receive(other, new Message.Vote(2, EntryId.ZERO, false), EntryBatch.none(1));

@@ -3,6 +3,7 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.StateMachine;
@@ -226,7 +227,9 @@ final class ReplicaWorld {
     others.removeAll(now.voters());
     boolean allLearn = now.learners().equals(others);
     change(
-        allLearn ? Membership.ofVoters(allIds()) : new Membership(now.voters(), List.of(), others));
+        allLearn
+            ? Membership.ofVoters(allIds()).atFeatureLevel(FeatureLevel.BASELINE)
+            : new Membership(now.voters(), List.of(), others));
   }
 
   private void change(Membership target) {
@@ -309,13 +312,13 @@ final class ReplicaWorld {
         new Replica<>(
             new ReplicaParts<>(
                 CoreConfig.ofDefaults(id, Replica.NO_OP_STORED_BYTES),
-                Membership.ofVoters(all),
+                Membership.ofVoters(all).atFeatureLevel(FeatureLevel.BASELINE),
                 wal,
                 values,
                 new NoSnapshots(),
                 SnapshotOptions.DEFAULT,
                 Long.MAX_VALUE,
-                1,
+                FeatureLevel.BASELINE,
                 (to, message) -> send(id, wal, to, message),
                 clock(),
                 new Replica.Signals(nothing, nothing, nothing, nothing),

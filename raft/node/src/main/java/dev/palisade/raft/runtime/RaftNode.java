@@ -521,7 +521,6 @@ public final class RaftNode<R> implements AutoCloseable {
 
     @Override
     public void received(NodeId from, Beat beat) {
-      roster.received(from, beat);
       monitor.received(from, beat);
     }
 

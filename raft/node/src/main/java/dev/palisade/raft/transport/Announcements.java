@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the members tell each other about themselves: a short text, and the address from their own
- * settings. Both travel with every beat, in fields that older programs ignore, and are not stored.
- * Thread-safe.
+ * settings. Both travel with every beat, and are not stored. Thread-safe.
  */
 public final class Announcements {
   public static final int MOST_CHARACTERS = 300;

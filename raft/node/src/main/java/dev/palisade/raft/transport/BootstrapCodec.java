@@ -87,17 +87,14 @@ public final class BootstrapCodec {
     return description.build();
   }
 
-  /**
-   * @param socket the other end of the connection
-   */
-  static Answer decode(NodeDescription description, String socket) {
-    PeerState state = state(description);
+  /** Only a program below the baseline names no sender. */
+  static Answer decode(NodeDescription description) {
     if (description.getSenderAddressesCount() == 0) {
-      return Answer.ofOlderRelease(state, socket);
+      return Answer.failure(PeerState.Foreign.TOO_OLD);
     }
     int id = description.getSenderId();
     return new Answer(
-        state,
+        state(description),
         new Sender.Named(description.getSenderAddressesList(), id == 0 ? null : new NodeId(id)),
         RosterCodec.supportedLevel(description.getSupportedLevel()));
   }

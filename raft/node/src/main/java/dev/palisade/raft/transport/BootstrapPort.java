@@ -16,13 +16,7 @@ import dev.palisade.raft.replica.bootstrap.Answer;
 import dev.palisade.raft.replica.bootstrap.Applicant;
 import dev.palisade.raft.replica.bootstrap.PeerState;
 import dev.palisade.raft.replica.bootstrap.Sender;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -32,10 +26,8 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -213,9 +205,7 @@ public final class BootstrapPort implements AutoCloseable {
   }
 
   private Answer describe(BootstrapGrpc.BootstrapBlockingStub stub) {
-    RemoteSocket socket = new RemoteSocket();
-    NodeDescription description = stub.withInterceptors(socket).describe(request().build());
-    return BootstrapCodec.decode(description, socket.address());
+    return BootstrapCodec.decode(stub.describe(request().build()));
   }
 
   private BootstrapRequest.Builder request() {
@@ -300,28 +290,6 @@ public final class BootstrapPort implements AutoCloseable {
       callers.accept(address);
     }
     return isCertified;
-  }
-
-  /** Tells where the connection of one call has led. */
-  private static final class RemoteSocket implements ClientInterceptor {
-    private @Nullable ClientCall<?, ?> call;
-
-    @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(
-        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      ClientCall<Q, A> made = next.newCall(method, options);
-      call = made;
-      return made;
-    }
-
-    /** Call it after the answer has come. */
-    String address() {
-      SocketAddress remote =
-          Objects.requireNonNull(call).getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-      return remote instanceof InetSocketAddress socket
-          ? NetUtil.toSocketAddressString(socket.getAddress().getHostAddress(), socket.getPort())
-          : String.valueOf(remote);
-    }
   }
 
   private final class Service extends BootstrapService {

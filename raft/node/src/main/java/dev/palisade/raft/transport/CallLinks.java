@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the calls that followers forward, and their answers, as bytes that only the application
  * understands. They have connections of their own, so they delay no message of Raft. Frames may be
- * lost. Send only once the cluster has {@link dev.palisade.raft.FeatureLevel#ANY_NODE}.
- * Thread-safe; never blocks.
+ * lost. Thread-safe; never blocks.
  */
 public final class CallLinks {
   /** Called on network threads; must not block. */

@@ -1,10 +1,10 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.internal.tls.CertificateName;
+import dev.palisade.internal.tls.ExpectedPeer;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.NodeId;
-import dev.palisade.tls.CertificateName;
-import dev.palisade.tls.ExpectedPeer;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

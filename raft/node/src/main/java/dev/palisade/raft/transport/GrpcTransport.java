@@ -327,10 +327,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /** The links to a node; null if there are none and none may be opened, or it is refused. */
+  /** The links to a node; null if there are none and none may be opened. */
   private @Nullable PeerLinks linked(NodeId to) {
     PeerLinks peer = peers.get(to);
-    return peer == null ? openToStranger(to) : peer.isEarly() ? null : peer;
+    return peer == null ? openToStranger(to) : peer;
   }
 
   private synchronized @Nullable PeerLinks openToStranger(NodeId node) {
@@ -425,11 +425,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return isWanted(node) && links != null && links.heartbeat().downNanos() == 0
         ? links.address()
         : logged.get(node);
-  }
-
-  boolean isEarly(NodeId node) {
-    PeerLinks peer = peers.get(node);
-    return peer != null && peer.isEarly();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.palisade.raft.transport;
 
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,10 @@ record LinkIdentity(
     if (hello.getTo() != self.value()) {
       return "n%d expects n%d here, but this is %s; check the configured members"
           .formatted(hello.getFrom(), hello.getTo(), self);
+    }
+    if (FeatureLevel.isBelowBaseline(hello.getFeatureLevel())) {
+      return "n%d runs a version that is too old to share a cluster with %s; %s"
+          .formatted(hello.getFrom(), self, FeatureLevel.UPGRADE_STEPS);
     }
     return hello.getFrom() < 1 || hello.getFrom() == self.value()
         ? "the peer claims to be n" + hello.getFrom()

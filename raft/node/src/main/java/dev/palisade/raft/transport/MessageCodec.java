@@ -181,15 +181,12 @@ final class MessageCodec {
   }
 
   private static HeartbeatRequest.Builder encode(Message.Heartbeat heartbeat) {
-    HeartbeatRequest.Builder request =
-        HeartbeatRequest.newBuilder()
-            .setTerm(heartbeat.term())
-            .setCommitIndex(heartbeat.commitIndex())
-            .setRound(heartbeat.round());
-    EntryId acknowledged = heartbeat.acknowledged();
-    return acknowledged == null
-        ? request
-        : request.setAcknowledged(encode(acknowledged)).setCommitted(encode(heartbeat.committed()));
+    return HeartbeatRequest.newBuilder()
+        .setTerm(heartbeat.term())
+        .setCommitIndex(heartbeat.commitIndex())
+        .setRound(heartbeat.round())
+        .setAcknowledged(encode(heartbeat.acknowledged()))
+        .setCommitted(encode(heartbeat.committed()));
   }
 
   private static Message decode(HeartbeatRequest request) {
@@ -197,7 +194,7 @@ final class MessageCodec {
         request.getTerm(),
         request.getCommitIndex(),
         request.getRound(),
-        request.hasAcknowledged() ? decode(request.getAcknowledged()) : null,
+        decode(request.getAcknowledged()),
         decode(request.getCommitted()));
   }
 

@@ -1,7 +1,7 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.internal.tls.ExpectedPeer;
 import dev.palisade.raft.NodeId;
-import dev.palisade.tls.ExpectedPeer;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;

@@ -1,7 +1,7 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.internal.tls.Handshakes;
 import dev.palisade.raft.LogLimiter;
-import dev.palisade.tls.Handshakes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;

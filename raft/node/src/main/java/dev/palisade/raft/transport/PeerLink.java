@@ -4,7 +4,6 @@ import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.LinkErrors.Cause;
@@ -76,7 +75,6 @@ final class PeerLink {
   private final AtomicLong dropped = new AtomicLong();
   private final LinkAttempts attempts;
   private final RoundTrips roundTrips = new RoundTrips();
-  private final EarlyPeer early = new EarlyPeer();
 
   /** Null while there is no stream with a greeting. */
   private @Nullable ClientCallStreamObserver<PeerFrame> open;
@@ -86,9 +84,6 @@ final class PeerLink {
 
   /** The latest stream, with or without a greeting; events of older ones are ignored. */
   private @Nullable Stream current;
-
-  /** Whether the peer on the open stream knows the frames about rosters. */
-  private boolean keepsRoster;
 
   /** Runs with this link's lock held, so it must not wait. */
   private volatile Runnable whenReady = () -> {};
@@ -197,10 +192,6 @@ final class PeerLink {
     return open == null ? lastAnswer : PortAnswer.UNDERSTOOD;
   }
 
-  boolean isToEarlyPeer() {
-    return early.isEarly();
-  }
-
   synchronized int waiting() {
     return waiting.size();
   }
@@ -212,17 +203,14 @@ final class PeerLink {
     }
   }
 
-  /** A peer that keeps no roster would close the stream at this frame, so it gets none. */
-  synchronized void send(RosterMessage message) {
-    if (keepsRoster) {
-      send(RosterCodec.encode(message));
-    }
+  void send(RosterMessage message) {
+    send(RosterCodec.encode(message));
   }
 
   /** Sends this at once, or drops it if the stream accepts nothing now. */
   synchronized void send(PeerFrame frame) {
-    if (open != null && open.isReady() && write(open, frame) && frame.hasBeat()) {
-      early.beatWasSent();
+    if (open != null && open.isReady()) {
+      write(open, frame);
     }
   }
 
@@ -377,7 +365,6 @@ final class PeerLink {
       return;
     }
     open = stream.requests;
-    keepsRoster = first.getHello().getFolder() != Roster.UNKNOWN_FOLDER;
     changedNanos = System.nanoTime();
     attempts.succeeded();
     if (kind == Kind.REPLICATE) {
@@ -455,7 +442,6 @@ final class PeerLink {
         answer = PortAnswer.of(error);
       }
       Status status = Status.fromThrowable(error);
-      early.streamEnded(status);
       String description = status.getDescription();
       broke(this, description == null ? status.getCode().toString() : description);
     }

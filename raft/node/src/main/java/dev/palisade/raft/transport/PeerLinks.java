@@ -38,11 +38,6 @@ record PeerLinks(
     return new LinkErrors(entries.count() + heartbeats.count(), worse.cause());
   }
 
-  /** Whether the peer runs a program from before 0.1.0; see {@link EarlyPeer}. */
-  boolean isEarly() {
-    return heartbeat.isToEarlyPeer();
-  }
-
   /** Whether they are down, and have tried to connect. */
   boolean haveFailed() {
     return heartbeat.downNanos() > 0 && heartbeat.errors().count() > 0;

@@ -20,7 +20,7 @@ public enum PeerScheme {
     return url.startsWith("https:") ? HTTPS : HTTP;
   }
 
-  /** What the caller of the current call says of its port. An older program listens as it dials. */
+  /** What the caller of the current call says of its port. */
   static PeerScheme ofCaller(Hello hello) {
     boolean hasTls =
         hello.hasListensWithTls() ? hello.getListensWithTls() : PeerGuard.SESSION.get() != null;

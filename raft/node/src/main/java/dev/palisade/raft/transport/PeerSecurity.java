@@ -3,10 +3,10 @@ package dev.palisade.raft.transport;
 import static dev.palisade.raft.transport.PeerScheme.HTTP;
 import static dev.palisade.raft.transport.PeerScheme.HTTPS;
 
+import dev.palisade.internal.tls.ExpectedPeer;
+import dev.palisade.internal.tls.Handshakes;
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.raft.sockets.BindAddress;
-import dev.palisade.tls.ExpectedPeer;
-import dev.palisade.tls.Handshakes;
-import dev.palisade.tls.Tls;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;

@@ -6,7 +6,6 @@ import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
 import dev.palisade.proto.raft.SnapshotReceipt;
 import dev.palisade.raft.Endpoint;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.NodeId;
 import io.grpc.Status;
@@ -104,11 +103,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
   private @Nullable String defectOf(Hello hello) {
     String defect = identity.defectOf(hello);
-    if (defect != null) {
-      return defect;
-    }
-    NodeId peer = new NodeId(hello.getFrom());
-    return transport.isEarly(peer) ? EarlyPeer.refusalOf(peer) : certified.defectOf(hello);
+    return defect != null ? defect : certified.defectOf(hello);
   }
 
   /** Returns what the caller is told. */
@@ -153,10 +148,6 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       NodeId peer = from;
       if (peer == null) {
         greet(frame);
-        return;
-      }
-      if (transport.isEarly(peer)) {
-        close(Status.FAILED_PRECONDITION.withDescription(EarlyPeer.refusalOf(peer)));
         return;
       }
       if (mayOnlyAsk && !frame.hasPreVote()) {
@@ -255,8 +246,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       transport.greeted(peer, first.getHello().getAddress());
       transport.schemes().greeted(this, peer, PeerScheme.ofCaller(first.getHello()));
       streams.greeted(peer, close);
-      int level = Math.max(FeatureLevel.OLDEST, first.getHello().getFeatureLevel());
-      listener.supports(peer, level);
+      listener.supports(peer, first.getHello().getFeatureLevel());
       listener.connected(peer, first.getHello().getRun());
       synchronized (answers) {
         if (!closed) {

@@ -86,7 +86,7 @@ final class RosterCodec {
 
   /** The level of a founder's program, from the field of its answer. 0.5.0 has no such field. */
   static int supportedLevel(int field) {
-    return field == 0 ? FeatureLevel.SPARE_LEASES : level(field);
+    return field == 0 ? FeatureLevel.BASELINE : level(field);
   }
 
   private static int level(int field) {

@@ -105,7 +105,7 @@ final class SnapshotLink implements AutoCloseable {
   private record Described(Consumer<PeerState> answer) implements StreamObserver<NodeDescription> {
     @Override
     public void onNext(NodeDescription description) {
-      answer.accept(BootstrapCodec.decode(description, "").state());
+      answer.accept(BootstrapCodec.decode(description).state());
     }
 
     @Override

@@ -41,7 +41,6 @@ class DetectionCostTest {
         members.stream()
             .map(id -> new Detectors(id, DetectorSettings.DEFAULT, id.value()))
             .toList();
-    all.forEach(each -> each.allProbe(true));
     long[] frames = new long[size];
     long[] bytes = new long[size];
     for (long tick = 1; tick <= 200; tick++) {

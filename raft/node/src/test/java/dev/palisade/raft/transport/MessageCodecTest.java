@@ -11,6 +11,7 @@ import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.format.BadRecordException;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -37,7 +38,7 @@ class MessageCodecTest {
         new Message.AppendReply(4, 7),
         new Message.AppendReply(4, 7, true),
         new Message.AppendRefused(4, ENTRY, new EntryId(5, 2)),
-        new Message.Heartbeat(4, 7, 12),
+        Heartbeats.of(4, 7, 12),
         new Message.HeartbeatReply(4, 12),
         new Message.InstallSnapshot(4, new Snapshot(ENTRY, JOINT, "n1-7")),
         new Message.Removed(4, ENTRY),

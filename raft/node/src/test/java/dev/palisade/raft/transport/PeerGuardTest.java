@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
@@ -72,7 +73,7 @@ class PeerGuardTest {
     wal = SmallLog.open(disk, CLUSTER, SELF);
     transport =
         new GrpcTransport(
-            new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of()),
+            new GrpcTransport.Addresses(CLUSTER, SELF, FeatureLevel.newest(), "", Map.of()),
             wal,
             eventLoops,
             PeerSecurity.NONE,
@@ -147,7 +148,7 @@ class PeerGuardTest {
                         .setFrom(2)
                         .setTo(SELF.value())
                         .setAddress("127.0.0.1:9")
-                        .setFeatureLevel(1))
+                        .setFeatureLevel(FeatureLevel.newest()))
                 .build());
     return answer;
   }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
-import dev.palisade.raft.core.Message;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.SmallLog;
@@ -166,7 +167,7 @@ class PeerLinkTest {
 
     reads.set(false);
     for (int i = 0; i < PeerLink.MAX_WAITING + 100; i++) {
-      link.send(new Message.Heartbeat(1, 0, 1));
+      link.send(Heartbeats.of(1, 0, 1));
     }
     assertThat(link.waiting()).isEqualTo(PeerLink.MAX_WAITING);
     assertThat(link.dropped()).isEqualTo(dropped + 100);
@@ -260,7 +261,7 @@ class PeerLinkTest {
     patiently("heartbeats at the peer")
         .until(
             () -> {
-              link.send(new Message.Heartbeat(1, 0, 1));
+              link.send(Heartbeats.of(1, 0, 1));
               return peer.heartbeats() >= count;
             });
   }
@@ -271,7 +272,14 @@ class PeerLinkTest {
 
   private PeerLink link(ManagedChannel channel) {
     LinkIdentity identity =
-        new LinkIdentity(CLUSTER, SELF, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1);
+        new LinkIdentity(
+            CLUSTER,
+            SELF,
+            "",
+            PeerScheme.HTTP,
+            FeatureLevel.BASELINE,
+            () -> Roster.UNKNOWN_FOLDER,
+            1);
     PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, 2_000);
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }

@@ -2,8 +2,9 @@ package dev.palisade.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.core.Message;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
@@ -62,7 +63,7 @@ class ReachTest {
 
   private GrpcTransport transport(Map<NodeId, InetSocketAddress> peers) {
     return new GrpcTransport(
-        new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", peers),
+        new GrpcTransport.Addresses(CLUSTER, SELF, FeatureLevel.newest(), "", peers),
         wal,
         eventLoops,
         PeerSecurity.NONE,
@@ -121,7 +122,7 @@ class ReachTest {
     try (GrpcTransport transport = transport(Map.of(PEER, first.address(), OTHER, bad))) {
       transport.connect();
       transport.reach(Map.of(PEER, first.address(), OTHER, bad), Map.of());
-      transport.send(OTHER, new Message.Heartbeat(1, 0, 1));
+      transport.send(OTHER, Heartbeats.of(1, 0, 1));
       awaitHeartbeats(transport, PEER, first);
     }
   }
@@ -171,7 +172,7 @@ class ReachTest {
     await(
         "heartbeats reach " + node,
         () -> {
-          transport.send(node, new Message.Heartbeat(1, 0, round.incrementAndGet()));
+          transport.send(node, Heartbeats.of(1, 0, round.incrementAndGet()));
           return peer.heartbeats() > before;
         });
   }

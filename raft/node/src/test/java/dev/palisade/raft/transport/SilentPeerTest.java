@@ -3,7 +3,9 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
@@ -61,7 +63,7 @@ class SilentPeerTest {
                 new GrpcTransport.Addresses(
                     CLUSTER,
                     SELF,
-                    1,
+                    FeatureLevel.newest(),
                     "",
                     Map.of(PEER, new InetSocketAddress("127.0.0.1", mute.getLocalPort()))),
                 wal,
@@ -99,7 +101,8 @@ class SilentPeerTest {
         Wal wal = SmallLog.open(disk, CLUSTER, SELF);
         GrpcTransport transport =
             new GrpcTransport(
-                new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),
+                new GrpcTransport.Addresses(
+                    CLUSTER, SELF, FeatureLevel.newest(), "", Map.of(PEER, peer.address())),
                 wal,
                 eventLoops,
                 PeerSecurity.NONE,
@@ -113,7 +116,7 @@ class SilentPeerTest {
           .until(
               () -> {
                 for (int i = 0; i < 100; i++) {
-                  transport.send(PEER, new Message.Heartbeat(1, 0, round.incrementAndGet()));
+                  transport.send(PEER, Heartbeats.of(1, 0, round.incrementAndGet()));
                 }
                 return peer.heartbeatStreams() >= 3;
               });
@@ -139,7 +142,8 @@ class SilentPeerTest {
         Wal peersWal = SmallLog.open(peersDisk, CLUSTER, PEER);
         GrpcTransport transport =
             new GrpcTransport(
-                new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),
+                new GrpcTransport.Addresses(
+                    CLUSTER, SELF, FeatureLevel.newest(), "", Map.of(PEER, peer.address())),
                 wal,
                 eventLoops,
                 PeerSecurity.NONE,
@@ -153,7 +157,8 @@ class SilentPeerTest {
       InetSocketAddress self = new InetSocketAddress("127.0.0.1", server.getPort());
       try (GrpcTransport back =
           new GrpcTransport(
-              new GrpcTransport.Addresses(CLUSTER, PEER, 1, "", Map.of(SELF, self)),
+              new GrpcTransport.Addresses(
+                  CLUSTER, PEER, FeatureLevel.newest(), "", Map.of(SELF, self)),
               peersWal,
               eventLoops,
               PeerSecurity.NONE,
@@ -166,7 +171,7 @@ class SilentPeerTest {
             .until(
                 () -> {
                   back.send(SELF, new Message.PreVote(1, new EntryId(0, 0)));
-                  transport.send(PEER, new Message.Heartbeat(1, 0, 1));
+                  transport.send(PEER, Heartbeats.of(1, 0, 1));
                   return peer.heartbeatStreams() >= 3;
                 });
         assertThat(asked).hasPositiveValue();

@@ -2,6 +2,7 @@ package dev.palisade.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.jobs.Jobs;
@@ -98,7 +99,14 @@ class SnapshotLinkTest {
         new SnapshotLink(
             TWO,
             channel,
-            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1));
+            new LinkIdentity(
+                CLUSTER,
+                ONE,
+                "",
+                PeerScheme.HTTP,
+                FeatureLevel.BASELINE,
+                () -> Roster.UNKNOWN_FOLDER,
+                1));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       link.send(new SnapshotMessage.AskParts("lost"));
       Awaitility.await("the failure")
@@ -123,7 +131,14 @@ class SnapshotLinkTest {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build();
     LinkIdentity identity =
-        new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1);
+        new LinkIdentity(
+            CLUSTER,
+            ONE,
+            "",
+            PeerScheme.HTTP,
+            FeatureLevel.BASELINE,
+            () -> Roster.UNKNOWN_FOLDER,
+            1);
     try (SnapshotLink link = new SnapshotLink(TWO, channel, identity);
         Node two = new Node(TWO, CLUSTER, ONE, port)) {
       FutureTask<Server> sending =
@@ -155,7 +170,14 @@ class SnapshotLinkTest {
         new SnapshotLink(
             TWO,
             channel,
-            new LinkIdentity(CLUSTER, ONE, "", PeerScheme.HTTP, 1, () -> Roster.UNKNOWN_FOLDER, 1));
+            new LinkIdentity(
+                CLUSTER,
+                ONE,
+                "",
+                PeerScheme.HTTP,
+                FeatureLevel.BASELINE,
+                () -> Roster.UNKNOWN_FOLDER,
+                1));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       Server server = two.listen(port);
       for (int i = 0; i < 20; i++) {
@@ -226,7 +248,8 @@ class SnapshotLinkTest {
       InetSocketAddress address = new InetSocketAddress("127.0.0.1", peerPort);
       transport =
           new GrpcTransport(
-              new GrpcTransport.Addresses(cluster, self, 1, "", Map.of(peer, address)),
+              new GrpcTransport.Addresses(
+                  cluster, self, FeatureLevel.newest(), "", Map.of(peer, address)),
               wal,
               eventLoops,
               PeerSecurity.NONE,

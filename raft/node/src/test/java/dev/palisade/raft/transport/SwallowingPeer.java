@@ -3,6 +3,7 @@ package dev.palisade.raft.transport;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -41,6 +42,7 @@ final class SwallowingPeer extends PeerGrpc.PeerImplBase implements AutoCloseabl
     return new SwallowingPeer(
         Hello.newBuilder()
             .setProtocol(1)
+            .setFeatureLevel(FeatureLevel.newest())
             .setClusterId(cluster)
             .setFrom(self.value())
             .setTo(dialling.value())

@@ -103,7 +103,7 @@ public final class OperationDecoder implements Decoder {
     }
     Result.Builder result = Result.newBuilder();
     if (request != null) {
-      Limits.Breach breach = Limits.check(request, RequestLimits.atLevel(machine.featureLevel()));
+      Limits.Breach breach = Limits.check(request, RequestLimits.of(machine.rules()));
       if (breach != null) {
         Decoder.check(!WireErrors.of(breach).getMessage().isEmpty(), "a refusal says why");
         return null;

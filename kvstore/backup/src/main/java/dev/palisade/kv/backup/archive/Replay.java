@@ -181,7 +181,7 @@ public final class Replay {
     int most = point instanceof RestorePoint.Revision ? 1 : ENTRIES_AT_ONCE;
     for (int at = 0; at < entries.size() && compare(0, 0, machine.revision(), point) < 0; ) {
       at += machine.apply(entries.subList(at, Math.min(entries.size(), at + most))).size();
-      if (machine.featureLevel() > FeatureLevel.newest()) {
+      if (FeatureLevel.isTooNew(machine.featureLevel())) {
         throw new IOException(
             "the archive has feature level " + machine.featureLevel() + "; use a newer version");
       }

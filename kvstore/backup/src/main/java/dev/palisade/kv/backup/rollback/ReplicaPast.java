@@ -1,10 +1,10 @@
 package dev.palisade.kv.backup.rollback;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
 import dev.palisade.raft.log.format.MembershipCodec;
@@ -65,7 +65,7 @@ public record ReplicaPast(Replica<?> replica, Supplier<KvStateMachine> state, Fo
 
   private static boolean identifies(Entry entry) {
     return entry.kind() == EntryKind.MEMBERSHIP
-        && MembershipCodec.decode(entry.payload()).featureLevel() >= FeatureLevel.DRAINING;
+        && new Rules(MembershipCodec.decode(entry.payload()).featureLevel()).identifiesCluster();
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.palisade.kv.backup.targets;
 
-import dev.palisade.tls.Pem;
+import dev.palisade.internal.tls.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,7 +5,6 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.proto.kv.ClientName;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +33,6 @@ public abstract class Connection {
 
   /** Used by turns that serve clients only; 0 until its first call is forwarded. */
   private long forwardedAs;
-
-  /** The last one that arrived on this connection, until a removal has used it. */
-  final AtomicReference<@Nullable AnnouncedEviction> announced = new AtomicReference<>();
 
   /** Where it must report that it holds bytes; null if it has done so, or is not open. */
   volatile @Nullable Connections reportsTo;
@@ -165,11 +161,6 @@ public abstract class Connection {
       forwardedAs = fresh.getAsLong();
     }
     return forwardedAs;
-  }
-
-  /** Its client has announced an eviction, for the next removal of that node. */
-  public final void announce(AnnouncedEviction eviction) {
-    announced.set(eviction);
   }
 
   /** Adds or subtracts bytes of messages that have arrived only in part. */

@@ -1,15 +1,12 @@
 package dev.palisade.kv.edge.admission;
 
-import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.node.ClientTurns;
-import dev.palisade.raft.Eviction;
 import dev.palisade.raft.clock.TimeSource;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The open connections of clients, the oldest first. Closes connections of clients that do not
@@ -65,23 +62,6 @@ public final class Connections {
         holders.add(connection);
       }
     }
-  }
-
-  /**
-   * The eviction of this node that this caller has {@linkplain AnnouncedEviction announced} on an
-   * open connection; null if there is none. It is given out once, so a refusal uses it up too.
-   */
-  public @Nullable Eviction takeAnnounced(int node, Proof caller) {
-    Eviction found = null;
-    for (Connection each : all()) {
-      AnnouncedEviction announced = each.announced.get();
-      if (announced != null
-          && announced.isFor(node, caller, time.monotonicNanos())
-          && each.announced.compareAndSet(announced, null)) {
-        found = announced.eviction();
-      }
-    }
-    return found;
   }
 
   /**

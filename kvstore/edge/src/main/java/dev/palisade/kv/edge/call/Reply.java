@@ -84,14 +84,6 @@ public interface Reply {
     return true;
   }
 
-  /** One of its operations had a field that only clients from before 0.1.0 send. */
-  default void sentEarlyField() {}
-
-  /** Whether an earlier operation on the same stream has shown a client from before 0.1.0. */
-  default boolean isEarlyClient() {
-    return false;
-  }
-
   /** Whether the caller finds the leader itself, and wants NOT_LEADER from every other node. */
   default boolean wantsRedirect() {
     return false;

@@ -6,25 +6,17 @@ import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Limits.Breach;
 import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.kv.Error;
-import dev.palisade.raft.FeatureLevel;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Judges a request by the settings of the node that its client called, and by what the cluster's
- * feature level allows. Thread-safe.
- */
+/** Judges a request by the settings of the node that its client called. Thread-safe. */
 public final class RequestSizes {
   private final RequestLimits own;
-  private final IntSupplier featureLevel;
   private final Leadership leadership;
 
-  public RequestSizes(
-      ClientLimits.Requests settings, IntSupplier featureLevel, Leadership leadership) {
+  public RequestSizes(ClientLimits.Requests settings, Leadership leadership) {
     this.leadership = leadership;
     own = RequestLimits.ofSettings(settings.maxBytes(), settings.maxTxnOps());
-    this.featureLevel = featureLevel;
   }
 
   /**
@@ -49,21 +41,15 @@ public final class RequestSizes {
       Function<RequestLimits, @Nullable Breach> check, Reply caller) {
     // A follower has judged by its own settings.
     Breach breach = check.apply(caller.ofFollower() == null ? own : RequestLimits.CEILING);
-    if (breach != null) {
-      Breach anyway = check.apply(RequestLimits.CEILING);
-      return anyway != null
-          ? WireErrors.of(anyway)
-          : refusal(breach, ", unless you raise " + settingOf(breach) + " on the nodes");
-    }
-    int level = featureLevel.getAsInt();
-    breach = level < FeatureLevel.ANY_SIZE ? check.apply(RequestLimits.ORIGINAL) : null;
     if (breach == null) {
       return null;
     }
-    // A new cluster leaves the oldest level at once, but an upgrade may take days.
-    return level == FeatureLevel.OLDEST
-        ? WireErrors.levelTooLow(level, FeatureLevel.ANY_SIZE)
-        : refusal(breach, " until the cluster runs at feature level " + FeatureLevel.ANY_SIZE);
+    Breach anyway = check.apply(RequestLimits.CEILING);
+    if (anyway != null) {
+      return WireErrors.of(anyway);
+    }
+    String advice = ", unless you raise " + settingOf(breach) + " on the nodes";
+    return WireErrors.of(breach).toBuilder().setMessage(breach.message() + advice).build();
   }
 
   private static String settingOf(Breach breach) {
@@ -71,9 +57,5 @@ public final class RequestSizes {
             && (large.what().equals("operations") || large.what().equals("ranges"))
         ? "max-txn-ops"
         : "max-request-bytes";
-  }
-
-  private static Error refusal(Breach breach, String advice) {
-    return WireErrors.of(breach).toBuilder().setMessage(breach.message() + advice).build();
   }
 }

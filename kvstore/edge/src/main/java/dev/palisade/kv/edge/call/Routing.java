@@ -3,7 +3,6 @@ package dev.palisade.kv.edge.call;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.proto.kv.Operation;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.replica.Replica;
 
 /**
@@ -13,7 +12,7 @@ import dev.palisade.raft.replica.Replica;
 public record Routing(Replica<?> replica, Leadership leadership) {
   /** Whether the operations of this caller wait for a leader, and followers serve its reads. */
   public boolean servesAnywhere(Reply reply) {
-    return !reply.wantsRedirect() && isAtLevel();
+    return !reply.wantsRedirect();
   }
 
   /** Whether this node may also pass them to the leader. */
@@ -23,7 +22,7 @@ public record Routing(Replica<?> replica, Leadership leadership) {
 
   /** The node's own calls are never forwarded: its rights end at its process. */
   public boolean mayForward(Proof proof) {
-    return !(proof instanceof Proof.Within) && isAtLevel();
+    return !(proof instanceof Proof.Within);
   }
 
   /** Whether it is no mutation, but needs what only the leader has: the time of its callers. */
@@ -32,11 +31,5 @@ public record Routing(Replica<?> replica, Leadership leadership) {
         || operation.hasRenewLeases()
         || operation.hasLeaseTimeToLive()
         || operation.hasListLeases();
-  }
-
-  /** The level in the log counts: after a restart, the state lags until there is a leader. */
-  private boolean isAtLevel() {
-    return replica.membership().featureLevel() >= FeatureLevel.ANY_NODE
-        || replica.servingLevel() >= FeatureLevel.ANY_NODE;
   }
 }

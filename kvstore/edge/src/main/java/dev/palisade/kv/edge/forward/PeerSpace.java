@@ -4,7 +4,6 @@ import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.Space.Level;
 import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.kv.OverloadedDetail;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
@@ -27,7 +26,7 @@ public final class PeerSpace {
   /** A notice holds for so many looks. A leader waits as long for notices before it gives way. */
   private static final int NOTICE_LOOKS = 10;
 
-  /** A transfer that fails pauses all writes, and followers of older releases send no notices. */
+  /** A transfer that fails pauses all writes. */
   private static final int HAND_OVER_EVERY_LOOKS = 120;
 
   /** A follower that lacks entries and has stored none for so long is no part of a majority. */
@@ -141,8 +140,7 @@ public final class PeerSpace {
   }
 
   private void tell(NodeId leader, Level own) {
-    if ((own == Level.ENOUGH && told == Level.ENOUGH)
-        || replica.membership().featureLevel() < FeatureLevel.ANY_NODE) {
+    if (own == Level.ENOUGH && told == Level.ENOUGH) {
       return;
     }
     told = own;

@@ -26,7 +26,6 @@ import java.util.List;
 /** Reads leases, whose remaining time only the leader knows. */
 final class LeaseLookup extends Reading {
 
-  /** All keys that a lease can have below feature level 7 fit into one page. */
   private static final int PAGE_BYTES = 2 << 20;
 
   private final LeaseClock clock;

@@ -1,7 +1,6 @@
 package dev.palisade.kv.edge.lease;
 
 import dev.palisade.kv.access.Caller;
-import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
@@ -17,7 +16,6 @@ import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.Replica;
@@ -137,9 +135,6 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
       answer();
     } else {
       Caller caller = state().policy().callerOf(proof());
-      if (Policy.isByCommonName(caller) && state().featureLevel() < FeatureLevel.IN_PLACE) {
-        caller = Caller.STRANGER; // As older replicas would judge it.
-      }
       payload =
           RequestCodec.encode(new Request(null, new Command.RenewLeases(throughLog)).by(caller));
       replica.propose(List.of(this));

@@ -54,7 +54,7 @@ public final class Leadership {
     isFounding = condition;
   }
 
-  /** Whether the cluster is so new that this node's state still has older rules than it will. */
+  /** Whether this node's state has not reached the feature level at which the cluster serves. */
   public boolean isFounding() {
     return isFounding.getAsBoolean();
   }

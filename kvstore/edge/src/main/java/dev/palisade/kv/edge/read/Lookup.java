@@ -5,7 +5,6 @@ import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.call.Reply;
-import dev.palisade.kv.edge.wire.EarlyRequests;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireOutcomes;
 import dev.palisade.kv.edge.wire.WireQueries;
@@ -29,7 +28,6 @@ import java.util.function.Supplier;
 final class Lookup extends Reading {
   private final Lookups lookups;
   private final WireQueries.Lookup lookup;
-  private final boolean needsWholeList;
   private final Deferral deferral;
 
   Lookup(
@@ -44,7 +42,6 @@ final class Lookup extends Reading {
     deferral =
         new Deferral(
             lookup.query() instanceof Query.Scan ? arrival.reply().inlineBytes() : Deferral.NEVER);
-    needsWholeList = arrival.reply().isEarlyClient() && EarlyRequests.asksForWholeList(operation);
   }
 
   @Override
@@ -162,10 +159,6 @@ final class Lookup extends Reading {
   /** Most answers are short. Whether one is long shows only when it is there. */
   private void read(Query.Answer found, long newestRevision, Supplier<StateView> view) {
     letGo();
-    if (needsWholeList && found instanceof Query.Answer.FencesListed page && page.more()) {
-      end(EarlyRequests.listTooLong());
-      return;
-    }
     if (!claim()) {
       return;
     }

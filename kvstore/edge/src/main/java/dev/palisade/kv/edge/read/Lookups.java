@@ -108,7 +108,7 @@ public final class Lookups {
           "the state at this time is unknown, because the data was in etcd, which keeps no times; name a revision";
     }
     if (why == null && !state.clockFaults().isOngoing() && clock.isFarAhead(state.lastHlc())) {
-      // The log does not say since when: not yet, or not at this feature level.
+      // The log does not say yet since when.
       why =
           "the state at this time is unknown, because timestamps are %,d ms ahead of this node's clock; name a revision"
               .formatted(aheadMillis);

@@ -5,7 +5,6 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Usage;
 import dev.palisade.kv.state.session.SessionView;
-import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +31,7 @@ public final class KeptAnswers {
 
   /** The client of a session has said that it needs no answer below this sequence. */
   void acknowledged(KvStateMachine state, long session, long belowSequence) {
-    if (drains(state) && state.keepsAnswerBelow(session, belowSequence)) {
+    if (state.keepsAnswerBelow(session, belowSequence)) {
       acknowledged.merge(session, belowSequence, Math::max);
       hasAcknowledged = true;
     }
@@ -61,9 +60,6 @@ public final class KeptAnswers {
     long unusedSinceIndex = term == roundTerm ? roundIndex : 0;
     roundIndex = state.applied().index();
     roundTerm = term;
-    if (!drains(state)) {
-      return null;
-    }
     List<SessionView> idle = new ArrayList<>(state.sessions());
     idle.removeIf(each -> each.answers() == 0 || each.lastUsedIndex() > unusedSinceIndex);
     Usage usage = state.usage();
@@ -86,9 +82,5 @@ public final class KeptAnswers {
       kept -= size.applyAsLong(largest);
       ended.add(largest.id());
     }
-  }
-
-  private static boolean drains(KvStateMachine state) {
-    return state.featureLevel() >= FeatureLevel.DRAINING;
   }
 }

@@ -15,8 +15,8 @@ import java.util.function.ToIntFunction;
  */
 public record EventEncoding(ToIntFunction<WatchEvent> bytesOf, long mostBytes, int mostEvents) {
   /**
-   * Java clients before 0.3.0 take 64 MiB, and their command has a heap of 256 MiB. They would ask
-   * again and again for a message that they cannot decode.
+   * A client may take only 64 MiB, and have a small heap. It would ask again and again for a
+   * message that it cannot decode.
    */
   public static final EventEncoding NATIVE =
       new EventEncoding(

@@ -226,7 +226,7 @@ public final class WireCommands {
     return new LockKeys(protect.getLockKey().toByteArray(), protect.getReplace());
   }
 
-  /** The older command where it will do, because every feature level has it. */
+  /** The shorter command where it will do. */
   private static Command grantLease(GrantLeaseRequest grant) {
     return grant.getLease() == 0 && grant.getTtlMillis() <= Limits.MOST_LEASE_MILLIS
         ? new Command.GrantLease(grant.getTtlMillis())
@@ -246,7 +246,7 @@ public final class WireCommands {
     return new Guard(guard.getFence(), guard.getToken());
   }
 
-  /** With a number to keep, {@code CompactionInSteps} finds the revision. */
+  /** With a number to keep, the leader finds the revision. */
   private static Command compact(CompactRequest request) {
     if (request.getKeep() < 0) {
       throw new IllegalArgumentException(

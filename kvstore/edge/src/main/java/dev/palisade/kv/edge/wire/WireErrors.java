@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.wire;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Keys;
@@ -20,9 +21,6 @@ import dev.palisade.proto.kv.OverloadedDetail;
 import dev.palisade.proto.kv.SessionExpiredDetail;
 import dev.palisade.proto.kv.TooLargeDetail;
 import dev.palisade.proto.kv.UnguardedDetail;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /** Every error that a client can get. */
@@ -239,12 +237,10 @@ public final class WireErrors {
     return error.build();
   }
 
-  /** The cluster does not know the command yet; a new one learns it within a moment. */
-  public static Error levelTooLow(int level, int needed) {
+  /** A member would not know the command. */
+  public static Error needsUpgrade() {
     return overloaded(
-        "this needs feature level %d, and the cluster runs at %d; it rises once all members run this version"
-            .formatted(needed, level),
-        NO_ROOM_MILLIS);
+        "this works once all members run this version; finish the upgrade", NO_ROOM_MILLIS);
   }
 
   /** The caller must read earlier answers first. */
@@ -382,12 +378,9 @@ public final class WireErrors {
   }
 
   private static String show(byte[] bytes) {
-    try {
-      return "'"
-          + StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString()
-          + "'";
-    } catch (CharacterCodingException e) {
-      return "0x" + HexFormat.of().formatHex(bytes);
-    }
+    ByteString text = ByteString.copyFrom(bytes);
+    return text.isValidUtf8()
+        ? "'" + text.toStringUtf8() + "'"
+        : "0x" + HexFormat.of().formatHex(bytes);
   }
 }

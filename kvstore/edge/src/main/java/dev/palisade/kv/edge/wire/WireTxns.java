@@ -141,7 +141,7 @@ public final class WireTxns {
     }
   }
 
-  public static boolean isOfFence(TxnOperation operation) {
+  private static boolean isOfFence(TxnOperation operation) {
     return operation.hasTakeFence() || operation.hasGetFence() || operation.hasReleaseFence();
   }
 

@@ -7,7 +7,9 @@ import dev.palisade.kv.edge.call.InFlight;
 import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireOutcomes;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.codec.RequestCodec;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.proto.kv.Error;
@@ -40,8 +42,8 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   private final Mutations mutations;
   private final long readBytes;
 
-  /** The steps before a client's compaction; null for everything else. */
-  private final @Nullable CompactionInSteps steps;
+  /** Null unless it is a compaction that names how many revisions stay. */
+  private final @Nullable Keeping keeping;
 
   private final Request.@Nullable Once once;
 
@@ -72,10 +74,8 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     super(operation, plan.countedBytes(), arrival, calls);
     this.mutations = mutations;
     readBytes = plan.readBytes();
-    steps =
-        operation.hasCompact()
-            ? mutations.stepsBefore(this, plan.request(), operation.getCompact().getKeep())
-            : null;
+    long keep = operation.getCompact().getKeep();
+    keeping = keep == 0 ? null : new Keeping(plan.request(), keep);
     once = plan.request().once();
     ofFollower = arrival.reply().ofFollower();
     if (ofFollower == null) {
@@ -108,22 +108,21 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   protected void start(List<PendingProposal<Outcome>> proposals) {
     if (!takeRoute(BatchOrder.OWN_LOG)) {
       refused(Refusal.NOT_LEADER);
-    } else if (steps != null) {
-      steps.run();
+    } else if (keeping != null) {
+      mutations.read(deadlineNanos(), keeping::propose, this::expired);
     } else {
       proposals.add(this);
     }
   }
 
-  /** Proposes it as this request, after the steps before it. */
-  void proposeAs(Request request) {
+  private void proposeAs(Request request) {
     payload = RequestCodec.encode(request);
     mutations.propose(this);
   }
 
   @Override
   protected boolean mayHaveChangedState(Error error) {
-    return (steps != null && steps.hasBegun()) || mutations.hidesAnswer(error, once);
+    return mutations.hidesAnswer(error, once);
   }
 
   /**
@@ -256,6 +255,23 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
         "the deadline passed while the operation was being replicated: it may or may not be"
             + " applied",
         Error.Outcome.UNKNOWN);
+  }
+
+  /** Finds the revision of a compaction that keeps the newest revisions. */
+  private final class Keeping {
+    private final Request request;
+    private final long keep;
+
+    Keeping(Request request, long keep) {
+      this.request = request;
+      this.keep = keep;
+    }
+
+    /** Revisions that a gap has skipped do not count. */
+    void propose(KvStateMachine state) {
+      long revision = state.revisionOf(Math.max(1, state.ordinalOf(state.revision()) - keep + 1));
+      proposeAs(new Request(request.once(), new Command.Compact(revision)).by(request.caller()));
+    }
   }
 
   /** Looks for its command after this node has stepped down. */

@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LockWaiters;
+import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
@@ -14,6 +15,7 @@ import dev.palisade.raft.Origin;
 import dev.palisade.raft.replica.AwaitedEntry;
 import dev.palisade.raft.replica.Replica;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +60,10 @@ public final class Mutations {
     return state.get().compactedRevision();
   }
 
-  /** The steps that come before this compaction of a client. */
-  CompactionInSteps stepsBefore(Mutation last, Request request, long keep) {
-    return new CompactionInSteps(replica, state, request, keep, last);
+  /** Lets the applying thread read the state, unless the deadline passes first. */
+  void read(long deadlineNanos, Consumer<KvStateMachine> reader, Runnable failed) {
+    replica.readForObserver(
+        new ObserverRead(deadlineNanos, () -> reader.accept(state.get()), failed));
   }
 
   SweepSteps sweep() {

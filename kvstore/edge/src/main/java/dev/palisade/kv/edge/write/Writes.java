@@ -3,7 +3,6 @@ package dev.palisade.kv.edge.write;
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.edge.admission.AnnouncedEviction;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.BatchOrder;
@@ -13,7 +12,6 @@ import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.forward.Forwarder;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.session.SessionExpiry;
-import dev.palisade.kv.edge.wire.EarlyRequests;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.auth.Authorizer;
@@ -25,10 +23,8 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
-import dev.palisade.raft.FeatureLevel;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -90,7 +86,10 @@ public final class Writes {
       return;
     }
     if (leadership.isHere()) {
-      lead(operation, forLevel(request, state.get().featureLevel()), arrival);
+      lead(
+          operation,
+          state.get().rules().protectsHeldLocks() ? request : withoutForce(request),
+          arrival);
     } else if (calls.routing().mayForward(arrival.reply())) {
       forward(operation, request, arrival);
     } else {
@@ -98,20 +97,15 @@ public final class Writes {
     }
   }
 
-  /** The same request in the commands that this feature level has, where they will do. */
-  private static Request forLevel(Request request, int level) {
-    if (level < FeatureLevel.SAFE_DEFAULTS
-        && request.command()
+  /** Until the last member is upgraded, every grant takes a lock, and no entry can say so. */
+  private static Request withoutForce(Request request) {
+    if (request.command()
             instanceof Command.Grant(var fence, var holder, var onlyIfFree, var parent, var force)
         && force) {
       Command plain = new Command.Grant(fence, holder, onlyIfFree, parent);
       return new Request(request.once(), plain, request.answer(), request.caller());
     }
-    return level < FeatureLevel.SPARE_LEASES
-            && request.command() instanceof Command.SpareAcquire(var acquire, var ttlMillis)
-            && ttlMillis == 0
-        ? new Request(request.once(), acquire, request.answer(), request.caller())
-        : FlatTxnCodec.forLevel(request, level);
+    return request;
   }
 
   private void forward(Operation operation, Request request, Arrival arrival) {
@@ -132,17 +126,8 @@ public final class Writes {
   }
 
   private void lead(Operation operation, Request request, Arrival arrival) {
-    if (EarlyRequests.isAmbiguousPut(operation)) {
-      calls.refuse(operation, EarlyRequests.ambiguousPut(), arrival.reply());
-      return;
-    }
-    int level = state.get().featureLevel();
-    int needed =
-        Math.max(
-            neededLevel(request.command(), arrival),
-            Policy.isByCommonName(request.caller()) ? FeatureLevel.IN_PLACE : FeatureLevel.OLDEST);
-    if (needed > level) {
-      calls.refuse(operation, WireErrors.levelTooLow(level, needed), arrival.reply());
+    if (!state.get().rules().admits(request.command().featureLevel())) {
+      calls.refuse(operation, WireErrors.needsUpgrade(), arrival.reply());
       return;
     }
     Error noRoom = space.refusal(request.command(), operation.getSerializedSize());
@@ -155,11 +140,6 @@ public final class Writes {
       return;
     }
     space.admitted(request.command(), operation.getSerializedSize());
-    AnnouncedEviction eviction =
-        AnnouncedEviction.of(request.command(), arrival.reply().proof(), arrival.nowNanos());
-    if (eviction != null) {
-      arrival.reply().connection().announce(eviction);
-    }
     Mutation mutation =
         inFlight(
             plan, arrival, chosen -> new Mutation(operation, chosen, arrival, calls, mutations));
@@ -172,16 +152,6 @@ public final class Writes {
       return;
     }
     calls.submit(mutation, arrival);
-  }
-
-  /**
-   * A new cluster begins at the oldest level, whose lease ids repeat those of earlier clusters. So
-   * a caller that waits gets its lease once the level has risen.
-   */
-  private static int neededLevel(Command command, Arrival arrival) {
-    return command instanceof Command.GrantLease && arrival.reply().patience().waits()
-        ? FeatureLevel.ANY_NODE
-        : command.featureLevel();
   }
 
   private ProposalPlan plan(Operation operation, Request request, Arrival arrival) {
@@ -207,8 +177,7 @@ public final class Writes {
   }
 
   private Request withRoom(Request request, Arrival arrival) {
-    if (!(request.command() instanceof Command.Write write)
-        || state.get().featureLevel() < FeatureLevel.ANY_SIZE) {
+    if (!(request.command() instanceof Command.Write write)) {
       return request;
     }
     Step.Choice root = write.root();

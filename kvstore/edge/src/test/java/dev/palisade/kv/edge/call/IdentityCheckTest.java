@@ -112,6 +112,7 @@ class IdentityCheckTest {
   void aNodeWithoutAnIdentityRefusesOnlyOnceItKnowsThatItLeads() throws IOException {
     OneNode node = new OneNode(OneNode.SETTINGS);
     TestClient client = new TestClient(node);
+    client.wantsRedirect = true;
     Operation.Builder put = TestClient.put(1, "a", "1").setCluster(OTHER);
 
     assertThat(run(node, client, put).getError().getCode()).isEqualTo(ErrorCode.NOT_LEADER);
@@ -121,7 +122,7 @@ class IdentityCheckTest {
   }
 
   @Test
-  void aWatchOfAnotherClusterWaitsForTheIdentityAndThenEnds() throws IOException {
+  void aWatchOfAnotherClusterEnds() throws IOException {
     OneNode node = OneNode.leading();
     TestWatcher watcher = new TestWatcher(node);
     watcher.start(TestWatcher.all(1, 2).setCluster(OTHER));
@@ -136,7 +137,7 @@ class IdentityCheckTest {
         TestWatcher.all(4, 0).addUntilFenced(token));
     node.settle();
 
-    assertThat(watcher.of(1)).containsExactly("ended DEADLINE");
+    assertThat(watcher.of(1)).containsExactly("ended COMPACTED");
     assertThat(watcher.of(2)).containsExactly("ended COMPACTED");
     assertThat(watcher.of(3)).startsWith("started 2");
     assertThat(watcher.items.stream().filter(item -> item.getWatch() == 4))

@@ -4,6 +4,7 @@ import static dev.palisade.kv.edge.TestClient.get;
 import static dev.palisade.kv.edge.TestClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.forward.ThreeNodes.Node;
 import dev.palisade.proto.forward.ForwardFrame;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The mutations of a batch take effect in their order, whatever happens on their way. */
 class BatchOrderTest {
-  private final ThreeNodes cluster = new ThreeNodes(FeatureLevel.ANY_SIZE);
+  private final ThreeNodes cluster = new ThreeNodes(FeatureLevel.BASELINE);
   private final Node leader = cluster.leader();
   private final Node follower = cluster.followers().getFirst();
 
@@ -113,7 +114,12 @@ class BatchOrderTest {
   void aWriteIsNotRepeatedAfterALaterOneWasApplied() {
     cluster.copies = frame -> frame.getAnswersCount() > 0 && cluster.frames.size() == 2 ? 0 : 1;
     Operation.Builder[] batch = puts(2, 1);
-    batch[0].getPutBuilder().setLease(1); // Only the leader refuses this, and its answer is lost.
+    // Only the leader refuses this before the upgrade, and its answer is lost.
+    batch[0]
+        .getProtectBuilder()
+        .setPrefix(ByteString.copyFromUtf8("p/"))
+        .setFence("f")
+        .setReplace(true);
     TestClient client = clientOf(follower);
     client.send(batch);
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ResultStream;
+import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.edge.forward.ThreeNodes.Call;
@@ -20,6 +21,7 @@ import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AwaitRequest;
 import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.CompactRequest;
+import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GrantLeaseRequest;
@@ -46,10 +48,36 @@ class ForwardingTest {
   private static final Proof ROOT = new Proof.Certificate("root");
   private static final Proof EVE = new Proof.Certificate("eve");
 
-  private final ThreeNodes cluster = new ThreeNodes(FeatureLevel.ANY_NODE);
+  private final ThreeNodes cluster = new ThreeNodes(FeatureLevel.BASELINE);
   private final Node leader = cluster.leader();
   private final Node follower = cluster.followers().getFirst();
   private final Node other = cluster.followers().getLast();
+
+  @Test
+  void aStaleReadIsAnsweredThoughNobodyLeadsAndAnythingElseIsRefused() {
+    cluster.nodes.forEach(node -> node.sends = _ -> false);
+    cluster.until(() -> !follower.leadership.isKnown());
+    TestClient client = new TestClient(follower.edge, cluster.monotonicNanos());
+    client.wantsRedirect = true;
+    Operation.Builder stale = get(1, "a");
+    stale.getGetBuilder().setConsistency(Consistency.STALE);
+    client.send(stale, put(2, "a", "1"), get(3, "a"));
+    cluster.settle();
+
+    assertThat(client.results)
+        .filteredOn(Result::hasGet)
+        .singleElement()
+        .satisfies(
+            read -> {
+              assertThat(read.getId()).isEqualTo(1);
+              assertThat(read.getGet().getStale()).isTrue();
+              assertThat(read.getTerm()).as("no leader answers for it").isZero();
+            });
+    assertThat(client.results)
+        .filteredOn(Result::hasError)
+        .extracting(result -> result.getError().getCode())
+        .containsExactly(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER);
+  }
 
   @Test
   void aFollowerAnswersAWriteOnlyAfterItHasAppliedIt() {
@@ -277,7 +305,7 @@ class ForwardingTest {
   void aCallThatWaitedAtItsLeaderIsNotAppendedWhenThatNodeLeadsAgain() {
     leader.applies = false;
     Operation.Builder compact =
-        Operation.newBuilder().setCompact(CompactRequest.newBuilder().setRevision(1));
+        Operation.newBuilder().setCompact(CompactRequest.newBuilder().setKeep(1));
     follower.call(compact); // It reads the state before it is proposed.
     cluster.settle();
     follower.isUp = false;
@@ -424,14 +452,6 @@ class ForwardingTest {
     assertThat(results)
         .extracting(result -> result.getError().getNotLeader().getLeader())
         .containsExactly(leader.id.value(), leader.id.value());
-  }
-
-  @Test
-  void belowItsFeatureLevelAFollowerRedirects() {
-    Node old = new ThreeNodes(FeatureLevel.DRAINING).followers().getFirst();
-
-    assertThat(List.of(old.call(put(1, "a", "1")), old.call(get(1, "a"))))
-        .allMatch(call -> call.result().getError().getCode() == ErrorCode.NOT_LEADER);
   }
 
   @Test

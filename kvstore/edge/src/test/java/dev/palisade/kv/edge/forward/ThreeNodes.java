@@ -250,7 +250,11 @@ final class ThreeNodes implements TimeSource {
 
     /** The call of a client that waits instead of being refused, and reads its answer at once. */
     Call await(Connection connection, Operation.Builder operation, long quorumMillis) {
-      Call call = new Call(this, connection, Proof.NOTHING);
+      return await(connection, Proof.NOTHING, operation, quorumMillis);
+    }
+
+    Call await(Connection connection, Proof proof, Operation.Builder operation, long quorumMillis) {
+      Call call = new Call(this, connection, proof);
       call.readsAtOnce = true;
       call.call.runWaiting(operation.build(), quorumMillis * 1_000_000);
       return call;

@@ -126,20 +126,19 @@ class WaitingCallersTest {
     assertThat(WireErrors.isOutOfSpace(call.result().getError())).isTrue();
   }
 
-  /** Below this level, a deposed leader cannot look for its write in the log. */
+  /** A deposed leader does not look for a write of its own process in the log. */
   @Test
   void aWriteOfUnknownOutcomeIsNotRepeated() {
-    ThreeNodes old = new ThreeNodes(FeatureLevel.ANY_NODE - 1);
-    Node deposed = old.leader();
-    old.followers().forEach(node -> node.sends = _ -> false);
+    Node deposed = cluster.leader();
+    cluster.followers().forEach(node -> node.sends = _ -> false);
 
-    Call call = deposed.await(deposed.connect(), put(1, "k", "v"), 9_000);
+    Call call = deposed.await(deposed.connect(), new Proof.Within(), put(1, "k", "v"), 9_000);
 
     assertThat(call.result().getError().getOutcome()).isEqualTo(Error.Outcome.UNKNOWN);
     assertThat(deposed.leadership.isHere()).isFalse();
-    old.nodes.forEach(node -> node.sends = _ -> true);
-    old.pass(9_000);
-    assertThat(old.leader().call(get(1, "k")).result().getGet().getKv().getVersion()).isOne();
+    cluster.nodes.forEach(node -> node.sends = _ -> true);
+    cluster.pass(9_000);
+    assertThat(cluster.leader().call(get(1, "k")).result().getGet().getKv().getVersion()).isOne();
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Leases whose ids their clients choose. */
 class ChosenLeasesTest {
-  private final OneNode node = OneNode.leadingAt(FeatureLevel.ANY_NODE);
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
   private final TextClient client = new TextClient(node);
 
   ChosenLeasesTest() throws IOException {}
@@ -40,12 +40,12 @@ class ChosenLeasesTest {
 
   @Test
   void aTakenIdIsRefusedToClientsAndSkippedByTheStore() throws IOException {
-    long index = grant(0, 60_000);
-    long taken = grant(index + 2, 60_000);
+    long first = grant(0, 60_000);
+    long taken = grant(first + 1, 60_000);
 
     long spare = grant(0, 60_000);
 
-    assertThat(spare).isEqualTo(taken + (1L << 53));
+    assertThat(spare).isEqualTo(taken + 1);
     assertThat(client.ask("grant_lease {ttl_millis: 1 lease: %d}", taken).getError().getReason())
         .isEqualTo(InvalidReason.LEASE_EXISTS);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class LeasesBesideWideDeletionsTest {
   private static final long DELETION = 1;
 
-  private final OneNode node = OneNode.leadingAt(FeatureLevel.ANY_SIZE);
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
   private final TestClient client = new TestClient(node);
 
   LeasesBesideWideDeletionsTest() throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SpareIdsTest {
   private static final String BOTH = "acquire {lock: '%s' lease: %d grant_ttl_millis: 500 %s}";
 
-  private final OneNode node = OneNode.leadingAt(FeatureLevel.SPARE_LEASES);
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
   private final TextClient client = new TextClient(node);
 
   SpareIdsTest() throws IOException {}
@@ -76,17 +76,5 @@ class SpareIdsTest {
     for (long id : new long[] {spare, newest + 1, 0, -1}) {
       assertThat(refusalOf("other", id, "")).isEqualTo(ErrorCode.LEASE_ENDED);
     }
-  }
-
-  @Test
-  void belowItsFeatureLevelTheLockComesWithoutASpare() throws IOException {
-    TextClient ofOlder = new TextClient(OneNode.leadingAt(FeatureLevel.SPARE_LEASES - 1));
-
-    AcquireResponse held = takeFirst(ofOlder);
-
-    assertThat(held.getToken()).isPositive();
-    assertThat(held.getSpareLease()).isZero();
-    assertThat(ofOlder.ask(BOTH, "job", 1, "").getError().getMessage())
-        .contains("needs feature level 15");
   }
 }

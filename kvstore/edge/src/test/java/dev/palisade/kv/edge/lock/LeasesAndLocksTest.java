@@ -209,6 +209,7 @@ class LeasesAndLocksTest {
     acquire("job", lease, "A");
     long ticket = acquire("job", lease, "B").getTicket();
     client.results.clear();
+    client.wantsRedirect = true;
     client.send(await("job", ticket, 50_000));
     node.pass(100);
 

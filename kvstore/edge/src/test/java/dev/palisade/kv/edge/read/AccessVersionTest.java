@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A change of roles that names the version that its client has listed. */
 class AccessVersionTest {
-  private final OneNode node = OneNode.leadingAt(FeatureLevel.ANY_NODE);
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
   private final TextClient client = new TextClient(node);
 
   AccessVersionTest() throws IOException {}

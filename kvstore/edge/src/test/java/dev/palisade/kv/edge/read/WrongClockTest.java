@@ -23,7 +23,7 @@ class WrongClockTest {
   @CsvSource({"120, 10, 120", "60, 200, 60", "60, 100, 120", "120, 100, 60", "-120, 10, -120"})
   void aTimeNamesItsStateOrIsRefused(int offSeconds, int forSeconds, int thenOffSeconds)
       throws IOException {
-    Cluster cluster = new Cluster(FeatureLevel.ONE_HISTORY);
+    Cluster cluster = new Cluster();
     long before = cluster.write(10);
     cluster.write(offSeconds > 0 ? 2 : 130);
     cluster.setClockOff(offSeconds);
@@ -43,7 +43,7 @@ class WrongClockTest {
 
   @Test
   void theTimestampOfAWriteStillNamesIt() throws IOException {
-    Cluster cluster = new Cluster(FeatureLevel.ONE_HISTORY);
+    Cluster cluster = new Cluster();
     cluster.setClockOff(60);
     PutResponse ahead = cluster.put();
     cluster.setClockOff(0);
@@ -55,25 +55,14 @@ class WrongClockTest {
     }
   }
 
-  @Test
-  void belowLevel6TimesAreRefusedWhileTimestampsAreAhead() throws IOException {
-    Cluster cluster = new Cluster(FeatureLevel.ONE_TRANSACTION);
-    cluster.setClockOff(7_200);
-    cluster.write(2);
-    cluster.setClockOff(0);
-
-    assertThat(cluster.readAtTime(cluster.write(2)).getError().getMessage())
-        .contains("ahead of this node's clock");
-  }
-
   private static final class Cluster {
     private final OneNode node;
     private final TestClient client;
     private final TreeMap<Long, Long> revisionAtTrueMillis = new TreeMap<>();
     private long offMillis;
 
-    Cluster(int featureLevel) throws IOException {
-      node = OneNode.leadingAt(featureLevel);
+    Cluster() throws IOException {
+      node = OneNode.leadingAt(FeatureLevel.BASELINE);
       client = new TestClient(node);
     }
 

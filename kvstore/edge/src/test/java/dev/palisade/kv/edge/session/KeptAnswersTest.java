@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.state.session.SessionView;
-import dev.palisade.proto.kv.DeleteFenceRequest;
-import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.FeatureLevel;
@@ -42,7 +40,7 @@ class KeptAnswersTest {
 
   @Test
   void aKeepAliveDropsTheAnswersThatItAcknowledges() throws IOException {
-    OneNode node = OneNode.leadingAt(FeatureLevel.DRAINING);
+    OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
     long session = burst(node, 10);
     Operation.Builder acknowledging = keepAlive(1, session);
     acknowledging.getKeepAliveBuilder().setAcknowledgedBelow(8);
@@ -55,7 +53,7 @@ class KeptAnswersTest {
 
   @Test
   void idleSessionsEndOnlyUntilTheyKeepAQuarterAndBusyOnesNever() throws IOException {
-    OneNode node = OneNode.leadingAt(FeatureLevel.DRAINING);
+    OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
     long small = burst(node, 1);
     long medium = burst(node, 3_000);
     long large = burst(node, 3_100);
@@ -78,7 +76,7 @@ class KeptAnswersTest {
 
   @Test
   void aFewLargeAnswersEndAnIdleSessionToo() throws IOException {
-    OneNode node = OneNode.leadingAt(FeatureLevel.DRAINING);
+    OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
     long oldest = keepLargeAnswers(node);
     long second = keepLargeAnswers(node);
     node.pass(3_000);
@@ -110,27 +108,5 @@ class KeptAnswersTest {
       assertThat(fresh.results).singleElement().matches(result -> result.hasPut());
     }
     return session;
-  }
-
-  @Test
-  void belowTheLevelThatDrainsNoNewCommandReachesTheLog() throws IOException {
-    OneNode node = OneNode.leadingAt(FeatureLevel.STATE_COMPARISON);
-    long session = burst(node, 4_000);
-    burst(node, 4_000);
-    byte[] before = node.stateHash();
-    TestClient client = new TestClient(node);
-    Operation.Builder acknowledging = keepAlive(1, session);
-    acknowledging.getKeepAliveBuilder().setAcknowledgedBelow(8);
-
-    client.send(
-        Operation.newBuilder()
-            .setId(2)
-            .setDeleteFence(DeleteFenceRequest.newBuilder().setFence("f")),
-        acknowledging);
-    node.pass(3_000);
-
-    assertThat(client.results.getFirst().getError().getCode()).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(client.results.getFirst().getError().getMessage()).contains("needs feature level 3");
-    assertThat(node.stateHash()).isEqualTo(before);
   }
 }

@@ -42,7 +42,7 @@ class PromisesTest {
   }
 
   private static void run(List<String> lines) throws IOException {
-    TextClient client = new TextClient(OneNode.leadingAt(FeatureLevel.IN_PLACE));
+    TextClient client = new TextClient(OneNode.leadingAt(FeatureLevel.BASELINE));
     Map<String, String> names = new HashMap<>();
     List<Executable> checks = new ArrayList<>();
     for (String line : lines) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole ranges and transactions, from their messages to their answers. */
 class WholeTxnsTest {
-  private final OneNode node = OneNode.leadingAt(FeatureLevel.ANY_NODE);
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
   private final TextClient client = new TextClient(node);
 
   WholeTxnsTest() throws IOException {}
@@ -237,17 +237,6 @@ class WholeTxnsTest {
   }
 
   @Test
-  void aPlainPutOfMoreThanOneMebibyteNamesTheLevelThatItNeeds() throws IOException {
-    Operation.Builder put = Operation.newBuilder();
-    put.getPutBuilder()
-        .setKey(copyFromUtf8("a"))
-        .setValue(ByteString.copyFrom(new byte[1_200_000]));
-
-    assertThat(client.ask(put).getError().getMessage())
-        .endsWith("the limit is 1048576 until the cluster runs at feature level 7");
-  }
-
-  @Test
   void tooMuchIsRefusedAndNeverShortened() throws IOException {
     for (String key : List.of("a", "b", "c")) {
       assertThat(put(key, RequestLimits.ORIGINAL.valueBytes()).hasError()).isFalse();
@@ -329,21 +318,6 @@ class WholeTxnsTest {
       })
   void aFieldThatCannotTakeEffectIsRefusedAndNotIgnored(String fields) throws IOException {
     assertThat(client.ask("txn {%s}", fields).getError().getCode()).isEqualTo(ErrorCode.INVALID);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "txn {whole: true}",
-        "grant_lease {ttl_millis: 1 lease: 7}",
-        "protect {prefix: 'a' lock_key: 'l'}",
-        "change_access {enforce: false if_version: 0}"
-      })
-  void belowItsFeatureLevelANewCommandIsRefused(String operation) throws IOException {
-    TextClient early = new TextClient(OneNode.leadingAt(FeatureLevel.DRAINING));
-
-    assertThat(early.ask("%s", operation).getError().getMessage())
-        .contains("needs feature level 4");
   }
 
   private TxnResponse txn(String fields) throws IOException {

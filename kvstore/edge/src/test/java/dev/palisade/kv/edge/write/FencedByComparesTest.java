@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The two ways to write below a protected prefix without a guard. */
 class FencedByComparesTest {
-  private final OneNode node = OneNode.leadingAt(FeatureLevel.ANY_NODE);
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.BASELINE);
   private TextClient client = new TextClient(node);
 
   FencedByComparesTest() throws IOException {}
@@ -117,10 +117,6 @@ class FencedByComparesTest {
 
   @Test
   void aPrefixThatRequiresARevisionRefusesAWriteOfAnEarlierTurn() throws IOException {
-    assertThat(
-            client.ask("protect {prefix: 'p/' revision_lock_key: 'lock'}").getError().getMessage())
-        .contains("needs feature level 14");
-    client = new TextClient(OneNode.leadingAt(FeatureLevel.REVISION_PROOFS));
     client.run("protect {prefix: 'p/' lock_key: 'lock'}");
     long first = client.run("put {key: 'lock' value: 'me'}").getPut().getRevision();
     client.run("delete {key: 'lock'}");
@@ -191,7 +187,8 @@ class FencedByComparesTest {
 
   /** Puts a key; returns the compare with which a mutex of etcd checks that it still has it. */
   private String createdAt(String key) throws IOException {
-    long revision = client.run("put {key: '%s'}", key).getPut().getRevision();
+    long lease = client.run("grant_lease {ttl_millis: 60000}").getGrantLease().getLease();
+    long revision = client.run("put {key: '%s' lease: %d}", key, lease).getPut().getRevision();
     return "compares {key: '%s' target: CREATE_REVISION number: %d}".formatted(key, revision);
   }
 

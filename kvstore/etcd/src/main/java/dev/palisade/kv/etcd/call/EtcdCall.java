@@ -7,7 +7,6 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
-import dev.palisade.raft.FeatureLevel;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -126,21 +125,7 @@ public final class EtcdCall<R> {
 
   /** Ends the call with the error of its last operation. */
   public void fail(Error error) {
-    int level = node.state().get().featureLevel();
-    boolean isTooEarly =
-        level < FeatureLevel.ANY_NODE
-            && node.leadership().isKnown()
-            && error.getOutcome() == Error.Outcome.REFUSED
-            && (error.getCode() == ErrorCode.NOT_LEADER || error.getCode() == ErrorCode.OVERLOADED);
-    if (isTooEarly) {
-      fail(
-          EtcdErrors.own(
-              Status.UNAVAILABLE,
-              "etcd's API needs feature level %d, and the cluster runs at %d; upgrade all members"
-                  .formatted(FeatureLevel.ANY_NODE, level)));
-    } else {
-      fail(isRepeatable ? EtcdErrors.ofRead(error) : EtcdErrors.of(error));
-    }
+    fail(isRepeatable ? EtcdErrors.ofRead(error) : EtcdErrors.of(error));
   }
 
   /** Runs this once the call has ended, or its client has gone. It replaces the one before. */

@@ -200,7 +200,6 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     observer.onError(
         EtcdErrors.own(
             Status.UNIMPLEMENTED,
-            "a cluster does not lower its feature level; to return to an earlier release, restore"
-                + " one of its backups with 'palisade snapshot restore'"));
+            "a cluster cannot be downgraded; to undo an upgrade, restore a backup from before it with 'palisade snapshot restore'"));
   }
 }

@@ -18,7 +18,6 @@ import dev.palisade.proto.etcd.MemberUpdateResponse;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
@@ -190,14 +189,6 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
     if (members.addresses().entrySet().stream()
         .anyMatch(other -> !other.getKey().equals(member) && address.overlaps(other.getValue()))) {
       action.refuse(Status.FAILED_PRECONDITION, "Peer URLs already exists");
-      return false;
-    }
-    if (members.featureLevel() < FeatureLevel.IN_PLACE) {
-      action.retry(
-          EtcdErrors.own(
-              Status.FAILED_PRECONDITION,
-              "members with URLs need feature level %d, and the cluster runs at %d; upgrade and start all members, or use 'palisade member add'"
-                  .formatted(FeatureLevel.IN_PLACE, members.featureLevel())));
       return false;
     }
     return true;

@@ -6,7 +6,6 @@ import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
-import dev.palisade.proto.internal.OlderNodes;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.ChangeRefusedDetail.Reason;
 import dev.palisade.proto.kv.Error;
@@ -122,7 +121,7 @@ final class LeaderAction<R> {
   private void failed(OperatorRequest.Builder request, Error error) {
     boolean isRefused =
         error.getCode() == ErrorCode.CHANGE_REFUSED || error.getCode() == ErrorCode.NOT_LEADER;
-    Reason reason = OlderNodes.reasonOf(error);
+    Reason reason = error.getChangeRefused().getReason();
     if (!isRefused || error.getOutcome() == Error.Outcome.UNKNOWN) {
       call.fail(EtcdErrors.of(error));
     } else if (request.getChange().getPromoteCount() > 0 && reason == Reason.LEARNER_BEHIND) {

@@ -63,7 +63,7 @@ record KvOperations(List<Guard> guards, long compactedRevision, long importedRev
 
   /** A put, or a transaction with one if a native put cannot express it. */
   Operation.Builder put(PutRequest request) {
-    // Without a session, a native put takes lease 1 for a field of an earlier version.
+    // During a rolling upgrade, a leader of 0.5.0 refuses lease 1 in a native put.
     boolean isPlain =
         !request.getIgnoreValue()
             && !request.getIgnoreLease()
@@ -124,7 +124,7 @@ record KvOperations(List<Guard> guards, long compactedRevision, long importedRev
   }
 
   /** Whether it takes a fence, perhaps only if that is free, and otherwise at most reads it. */
-  static boolean onlyTakesFence(TxnRequestOrBuilder txn) {
+  private static boolean onlyTakesFence(TxnRequestOrBuilder txn) {
     if (txn.getSuccessCount() != 1 || !txn.getSuccess(0).hasTakeFence()) {
       return false;
     }

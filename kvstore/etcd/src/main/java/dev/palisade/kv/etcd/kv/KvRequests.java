@@ -99,15 +99,12 @@ public final class KvRequests {
 
   public void txn(EtcdCall<?> call, TxnRequest request, Consumer<TxnResponse> then) {
     Consumer<Result> answer = result -> then.accept(answerOf(request, result));
-    refusing(
-        call, () -> new LegacyFences(node, call, answer).run(operationOf(call.caller(), request)));
+    refusing(call, () -> call.run(operationOf(call.caller(), request), answer));
   }
 
   /** Revokes a lease, which deletes its keys, if the caller's tokens are live. */
   public void revoke(EtcdCall<?> call, long lease, Consumer<Result> then) {
-    refusing(
-        call,
-        () -> new LegacyFences(node, call, then).run(operations(call.caller()).revoke(lease)));
+    refusing(call, () -> call.run(operations(call.caller()).revoke(lease), then));
   }
 
   /**

@@ -12,7 +12,6 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchStart;
-import dev.palisade.raft.FeatureLevel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -165,13 +164,7 @@ final class WaitingCall<R> {
   }
 
   private boolean outlasts(Error error) {
-    if (!isTemporary(error)) {
-      return false;
-    }
-    // Nobody waits for an upgrade of the cluster.
-    return node.leadership().isKnown()
-        ? node.state().get().featureLevel() >= FeatureLevel.ANY_NODE
-        : !caller.needsLeader();
+    return isTemporary(error) && (node.leadership().isKnown() || !caller.needsLeader());
   }
 
   private void abandon() {

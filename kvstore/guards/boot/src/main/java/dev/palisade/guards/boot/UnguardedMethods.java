@@ -26,10 +26,7 @@ final class UnguardedMethods {
   void report(String problem) {
     if (!areAllowed) {
       throw new IllegalStateException(
-          problem
-              + ". To let it run on every instance, as Palisade 0.1.0 did, set "
-              + PROPERTY
-              + "=true");
+          problem + ". To let it run on every instance, set " + PROPERTY + "=true");
     }
     String warning = problem + ". It runs on every instance, because " + PROPERTY + " is true";
     if (warned.add(warning)) {

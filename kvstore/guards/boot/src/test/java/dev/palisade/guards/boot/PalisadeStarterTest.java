@@ -3,8 +3,8 @@ package dev.palisade.guards.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The highest token of each partition is committed with its offset. So a consumer that reads
  * records again, or takes over a partition, admits exactly the records that were admitted before.
  * If the tokens before a record are unknown, as after a seek or a reset of offsets, {@link #admit}
- * reads them with the consumer. If they are gone, it throws, or only warns if the system property
- * {@code palisade.kafka.trust-gaps} is true.
+ * reads them with the consumer. If they are gone, it throws.
  *
  * <p>Use it on the consumer's thread, with {@code enable.auto.commit=false}. Automatic commits let
  * no stale record in, but they hold no token, and may cover records that are not yet processed.
@@ -52,7 +51,7 @@ public final class FencedPartitions implements ConsumerRebalanceListener {
   public FencedPartitions(String fence, Consumer<?, ?> consumer) {
     this.fence = fence;
     this.consumer = consumer;
-    this.gaps = new Gaps(fence, consumer, Boolean.getBoolean(Gaps.TRUST));
+    this.gaps = new Gaps(fence, consumer);
   }
 
   /**

@@ -1,7 +1,5 @@
 package dev.palisade.guards.kafka;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -24,17 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Once retention has removed that record, only the settings can explain a gap.
  */
 final class Gaps {
-  /** The system property that turns the refusals of gaps into warnings. */
-  static final String TRUST = "palisade.kafka.trust-gaps";
 
-  private static final Logger LOG = System.getLogger(FencedPartitions.class.getName());
-  private static final String OR_TRUST =
-      ". To go on as Palisade 0.1.0 did, at the risk of stale records, start Java with -D"
-          + TRUST
-          + "=true";
-
-  private final boolean trustsGaps;
-  private final Set<String> warnedTopics = new HashSet<>();
   private final String fence;
   private final Consumer<?, ?> consumer;
   private final PartitionReader reader;
@@ -42,8 +30,7 @@ final class Gaps {
   private @Nullable LongSupplier tokenAfterDeletion;
   private @Nullable Admin admin;
 
-  Gaps(String fence, Consumer<?, ?> consumer, boolean trustsGaps) {
-    this.trustsGaps = trustsGaps;
+  Gaps(String fence, Consumer<?, ?> consumer) {
     this.fence = fence;
     this.consumer = consumer;
     this.reader = new PartitionReader(consumer);
@@ -87,17 +74,13 @@ final class Gaps {
 
   private void passDeleted(TopicPartition partition, Progress place, long toExclusive) {
     if (tokenAfterDeletion == null) {
-      String doubt =
+      throw new IllegalStateException(
           ("cannot tell which records of %s are stale: offsets %d to %d were deleted (retention or"
                   + " deleteRecords), and no commit holds their highest token; pass the current"
                   + " token of fence '%s' to FencedPartitions.afterDeletionContinueWith")
-              .formatted(partition, place.knownUntil(), toExclusive - 1, fence);
-      if (!trustsGaps) {
-        throw new IllegalStateException(doubt + OR_TRUST);
-      }
-      LOG.log(Level.WARNING, doubt);
+              .formatted(partition, place.knownUntil(), toExclusive - 1, fence));
     }
-    long token = tokenAfterDeletion == null ? 0 : tokenAfterDeletion.getAsLong();
+    long token = tokenAfterDeletion.getAsLong();
     place.learn(new TreeMap<>(Map.of(toExclusive - 1, token)), toExclusive);
   }
 
@@ -122,8 +105,6 @@ final class Gaps {
     }
     if (admin != null) {
       Compaction.ruleOut(admin, partition.topic());
-    } else if (!place.hasKeylessRecord() && trustsGaps) {
-      warnOfGap(partition, missing);
     } else if (!place.hasKeylessRecord()) {
       if (missing < offset) {
         findKeylessRecord(partition, place);
@@ -133,17 +114,6 @@ final class Gaps {
       }
     }
     place.learn(scan.rises().tailMap(missing, true), scan.end());
-  }
-
-  private void warnOfGap(TopicPartition partition, long missing) {
-    if (warnedTopics.add(partition.topic())) {
-      LOG.log(
-          Level.WARNING,
-          ("offset %d of %s has no record, and the guard assumes that a transaction left the gap."
-                  + " If the topic is compacted, stale records can get in; call"
-                  + " FencedPartitions.checkTopicsWith to rule that out")
-              .formatted(missing, partition));
-    }
   }
 
   /** Looks before the first missing offset, and throws if there is none. */
@@ -158,11 +128,10 @@ final class Gaps {
     if (scan.firstKeyless() >= missing) {
       throw new IllegalStateException(
           ("cannot tell which records of %s are stale: offset %d has no record, and compaction may"
-                      + " have removed a higher token there. A compacted topic cannot be fenced; use"
-                      + " cleanup.policy=delete. If transactions left the gap, call"
-                      + " FencedPartitions.checkTopicsWith")
-                  .formatted(partition, missing)
-              + OR_TRUST);
+                  + " have removed a higher token there. A compacted topic cannot be fenced; use"
+                  + " cleanup.policy=delete. If transactions left the gap, call"
+                  + " FencedPartitions.checkTopicsWith")
+              .formatted(partition, missing));
     }
     place.noteKeylessRecord();
   }

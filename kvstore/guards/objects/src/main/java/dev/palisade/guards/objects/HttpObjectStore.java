@@ -16,10 +16,6 @@ import java.util.function.UnaryOperator;
  * <p>A key is the object's name as it is, not part of a URL: this class encodes it. A key that a
  * store could take for another one is refused with an {@link IllegalArgumentException}: one with a
  * backslash, half of a surrogate pair, or a part that is empty, {@code .} or {@code ..}.
- *
- * <p>A program that encodes its keys, as version 0.1.0 required, needs the system property {@code
- * palisade.objects.keys=encoded}. Without the property, the first key that looks encoded logs a
- * warning. The value {@code literal} turns that off, and refuses every empty or {@code .} part.
  */
 public final class HttpObjectStore implements ObjectStore {
   /** Where an object carries its token. */
@@ -28,7 +24,7 @@ public final class HttpObjectStore implements ObjectStore {
   private static final Duration CONNECT = Duration.ofSeconds(5);
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT).build();
-  private final ObjectUrls urls;
+  private final URI bucket;
   private final Duration timeout;
   private final UnaryOperator<HttpRequest> signer;
 
@@ -46,7 +42,7 @@ public final class HttpObjectStore implements ObjectStore {
       throw new IllegalArgumentException(
           "the bucket must have no query and no fragment, was " + bucket);
     }
-    this.urls = new ObjectUrls(bucket, System.getProperty(ObjectUrls.PROPERTY));
+    this.bucket = bucket.normalize();
     this.timeout = timeout;
     this.signer = signer;
   }
@@ -115,7 +111,7 @@ public final class HttpObjectStore implements ObjectStore {
   }
 
   private HttpRequest.Builder request(String key) {
-    return HttpRequest.newBuilder(urls.of(key)).timeout(timeout);
+    return HttpRequest.newBuilder(URI.create(bucket + KeyPaths.encode(key))).timeout(timeout);
   }
 
   private HttpResponse<Void> send(HttpRequest request) throws IOException {

@@ -14,6 +14,7 @@ import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.ScratchFullException;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
@@ -82,7 +83,7 @@ public final class EtcdExport implements AutoCloseable {
 
   /** The users and roles of a state; see {@link EtcdUsers#of}. */
   public static EtcdUsers.Export usersOf(Store state, @Nullable String rootBcrypt) {
-    Access access = new Access(new StateHash(0, 0), () -> true, () -> 0);
+    Access access = new Access(new StateHash(0, 0), () -> Rules.NEWEST, () -> 0);
     access.load(state);
     return EtcdUsers.of(access.policy(), rootBcrypt);
   }

@@ -118,7 +118,7 @@ public final class PalisadeBucket {
     membership.load(state);
     ByteBuffer fields =
         ByteBuffer.allocate(FIELDS_BYTES)
-            .put((byte) membership.featureLevel())
+            .put((byte) membership.rules().level())
             .putLong(StateSummary.of(state).lastHlc())
             .put((byte) (isFinal ? 1 : 0));
     rows.put(END_KEY, sealed(fields.array(), sum));
@@ -144,7 +144,7 @@ public final class PalisadeBucket {
       throw new IOException(
           "the bucket 'palisade' is damaged: its checksum does not match; use another snapshot");
     }
-    if (end[0] > FeatureLevel.newest()) {
+    if (FeatureLevel.isTooNew(end[0])) {
       throw new IOException(
           "the data has feature level %d, and this program supports %d; use a newer version"
               .formatted(end[0], FeatureLevel.newest()));

@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.bootstrap;
 
-import dev.palisade.tls.Tls;
+import dev.palisade.internal.tls.Tls;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

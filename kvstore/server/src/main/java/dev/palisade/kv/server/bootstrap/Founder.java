@@ -2,6 +2,7 @@ package dev.palisade.kv.server.bootstrap;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.server.backup.FormerArchives;
 import dev.palisade.kv.server.config.BackupSettings;
@@ -30,7 +31,6 @@ import dev.palisade.raft.replica.bootstrap.PeerState;
 import dev.palisade.raft.transport.BootstrapPort;
 import dev.palisade.raft.transport.PeerScheme;
 import dev.palisade.raft.transport.PeerSecurity;
-import dev.palisade.tls.Tls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -345,7 +345,7 @@ public final class Founder implements AutoCloseable {
       Optional<String> etcd = mayRun && mayBeEtcd ? etcdVersionAt(peer) : Optional.empty();
       return Answer.failure(
           etcd.isPresent()
-              ? new PeerState.Foreign("etcd " + etcd.get())
+              ? PeerState.Foreign.store("etcd " + etcd.get())
               : new PeerState.Silent(String.valueOf(e.getMessage()), mayRun));
     }
   }

@@ -4,7 +4,6 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.edge.audit.AuditedAction;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect;
@@ -51,9 +50,6 @@ final class Replacements {
     Membership now = replica.membership();
     Health health = node.monitor().health();
     Succession.Plan plan = succession.next(replica.status(), now, health, nowNanos);
-    succession
-        .awaitingLevel(now, health)
-        .forEach(each -> replica.supports(each, FeatureLevel.SUCCESSORS));
     if (plan != null) {
       replica.change(plan.request(), (outcome, _) -> ended(plan, outcome));
     }

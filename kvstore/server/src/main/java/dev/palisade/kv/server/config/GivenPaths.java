@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
  * Decides which path a setting means. No shell has expanded it, and a node that mistakes its folder
  * starts empty under its old id.
  *
- * <p>Release 0.1.0 takes quotes, comments and {@code ~} as part of a name, and creates such a
- * folder. So a folder that exists under the literal name stays in use.
+ * <p>A stored data folder may have quotes, a comment or {@code ~} in its name, if 0.1.0 made it.
  *
  * @param home the folder for {@code ~}
  */
@@ -30,7 +29,7 @@ record GivenPaths(String home) {
   }
 
   /** Whether the setting with this name is a folder. */
-  static boolean isFolder(String name) {
+  private static boolean isFolder(String name) {
     return ConfigKey.named(name) instanceof ConfigKey key && key.type().values() == Text.FOLDER;
   }
 
@@ -64,16 +63,12 @@ record GivenPaths(String home) {
   private String folder(ConfigKey key, Given given) {
     String literal = given.literal().trim();
     String meant = expanded(given.value().trim());
-    if (!meant.equals(literal) && new File(literal).isDirectory() && !literal.isEmpty()) {
-      if (key == ConfigKey.DATA && !meant.isEmpty() && hasLog(meant)) {
-        throw wrong(
-            key,
-            given,
-            "may mean the folder '%s' or '%s', and both exist; release 0.1.0 used the first. Keep"
-                    .formatted(new File(literal).getAbsolutePath(), meant)
-                + " the one that this node ran on last, and move the other away");
-      }
-      return literal;
+    if (key == ConfigKey.DATA && !meant.equals(literal) && !literal.isEmpty() && hasLog(literal)) {
+      throw wrong(
+          key,
+          given,
+          "means the folder '%s', but '%s' holds a log; write the full path of the folder that this node ran on last in quotes, or move the other away"
+              .formatted(meant, new File(literal).getAbsolutePath()));
     }
     if (key == ConfigKey.DATA && meant.isEmpty() && !literal.isEmpty()) {
       throw wrong(key, given, "names no folder; write its full path");

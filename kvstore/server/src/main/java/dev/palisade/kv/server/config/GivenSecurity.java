@@ -1,11 +1,11 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.internal.tls.Protocols;
+import dev.palisade.internal.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsRules;
+import dev.palisade.internal.tls.TlsRules.Allowed;
+import dev.palisade.internal.tls.TlsRules.PeerIdentity;
 import dev.palisade.kv.server.config.SecurityConfig.Clients;
-import dev.palisade.tls.Protocols;
-import dev.palisade.tls.TlsFiles;
-import dev.palisade.tls.TlsRules;
-import dev.palisade.tls.TlsRules.Allowed;
-import dev.palisade.tls.TlsRules.PeerIdentity;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.internal.tls.CertificateName;
 import dev.palisade.kv.server.config.GivenSettings.Given;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.NodeId;
-import dev.palisade.tls.CertificateName;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

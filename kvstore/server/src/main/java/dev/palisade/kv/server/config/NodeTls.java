@@ -1,12 +1,12 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.internal.tls.CertificateName;
+import dev.palisade.internal.tls.NodeIdentity;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsRules;
+import dev.palisade.internal.tls.issue.CertificateAuthority;
 import dev.palisade.raft.MemberProfile;
-import dev.palisade.tls.CertificateName;
-import dev.palisade.tls.NodeIdentity;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.TlsFiles;
-import dev.palisade.tls.TlsRules;
-import dev.palisade.tls.issue.CertificateAuthority;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

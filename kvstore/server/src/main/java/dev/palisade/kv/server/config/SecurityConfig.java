@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.config;
 
-import dev.palisade.tls.TlsFiles;
-import dev.palisade.tls.TlsRules;
+import dev.palisade.internal.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsRules;
 import java.util.Optional;
 
 /**

@@ -88,12 +88,9 @@ final class SettingsFile {
                 .formatted(line.number()));
       }
     }
-    if (last.mayHaveHashAsArgument()) {
+    if (last.continuesComment() && last.mayHaveHashAsArgument()) {
       warnings.add(
-          (last.continuesComment()
-                  ? "has a lone # before a backslash, so it and the words after it are arguments"
-                  : "ends at a lone #, but release 0.1.0 passed it and the words after it as arguments")
-              + "; write \\# for an argument, or put the comment on a line of its own");
+          "has a lone # before a backslash, so it and the words after it are arguments; write \\# for an argument, or put the comment on a line of its own");
     }
     return new Given(value, "file " + file + ", line " + last.number(), last.literal(), warnings);
   }
@@ -128,10 +125,6 @@ final class SettingsFile {
       }
       int closing = closingQuote(value, 0);
       if (closing < 0 || !withoutIndent(value.substring(closing + 1)).isEmpty()) {
-        // A folder may exist under such a name; GivenPaths looks for it.
-        if (GivenPaths.isFolder(name())) {
-          return literal();
-        }
         throw wrong(
             "the quotes of %s must enclose its whole value; close them at its end, or remove them"
                 .formatted(name()));

@@ -3,7 +3,7 @@ package dev.palisade.kv.server.eviction;
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.admission.AnnouncedEviction;
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.server.config.FailureSettings;
@@ -26,7 +26,6 @@ import dev.palisade.raft.replica.health.FencePolicy;
 import dev.palisade.raft.replica.health.FencePolicy.Result;
 import dev.palisade.raft.replica.health.FencePolicy.Step;
 import dev.palisade.raft.runtime.RaftNode;
-import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -48,14 +47,16 @@ import org.slf4j.LoggerFactory;
  * so it works when the store is full.
  *
  * <p>The node that calls also copies the state, the reason and the command's output to the key
- * {@code palisade/evictions/ID}, as soon as the store takes it. Operators and programs of 0.1.0
- * read that key; no node does.
+ * {@code palisade/evictions/ID}, as soon as the store takes it. Operators read that key; no node
+ * does.
  */
 public final class EvictionHook {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   /** A stopping node does not wait for a call that runs: its answer is unknown. */
   private static final Job JOB = Job.periodic("evictions", 500, REPORT).atStop(Stop.interrupt(0));
+
+  static final String KEY_PREFIX = "palisade/evictions/";
 
   private static final long CALL_SECONDS = 5;
 
@@ -121,7 +122,7 @@ public final class EvictionHook {
   /** Takes steps until the eviction has to wait. A call that failed waits for the next pause. */
   private void advance(Eviction from) throws InterruptedException {
     Eviction now = from;
-    while (!now.isStopped() && (leadership.isHere() || evictions.isOnlyHere(now))) {
+    while (!now.isStopped() && leadership.isHere()) {
       long number = unusedNumber();
       switch (number == 0 ? null : policy.next(now, resultOf(now), number, System.nanoTime())) {
         case null -> {
@@ -144,10 +145,7 @@ public final class EvictionHook {
     }
   }
 
-  /**
-   * Above the revision too, which 0.1.0 gave as the number and which rises across a restore; 0 if
-   * the state cannot be read now.
-   */
+  /** Above the revision too, which rises across a restore; 0 if the state cannot be read now. */
   private long unusedNumber() throws InterruptedException {
     BlockingQueue<Long> read = new ArrayBlockingQueue<>(1);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CALL_SECONDS);
@@ -226,9 +224,7 @@ public final class EvictionHook {
             .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
             .put(
                 PutRequest.newBuilder()
-                    .setKey(
-                        ByteString.copyFromUtf8(
-                            AnnouncedEviction.PREFIX + uncopied.firstKey().value()))
+                    .setKey(ByteString.copyFromUtf8(KEY_PREFIX + uncopied.firstKey().value()))
                     .setValue(ByteString.copyFromUtf8(uncopied.firstEntry().getValue()))
                     .build());
         uncopied.pollFirstEntry();

@@ -3,7 +3,6 @@ package dev.palisade.kv.server.eviction;
 import dev.palisade.kv.server.config.FailureSettings;
 import dev.palisade.proto.kv.EvictionState;
 import dev.palisade.raft.Eviction;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.Outcome;
@@ -16,15 +15,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 
-/**
- * The evictions that this node knows. They are part of the membership. Below {@link
- * FeatureLevel#DRAINING} a member could not read them there, so only the leader that removed the
- * node knows its eviction, in memory; that happens at most once for each member. Thread-safe.
- */
+/** The evictions that this node knows. They are part of the membership. Thread-safe. */
 public final class Evictions {
   private final Replica<?> replica;
   private final boolean hasCommand;
-  private final Map<NodeId, Eviction> onlyHere = new ConcurrentSkipListMap<>();
 
   /** Of this node's latest calls of the fence command, by evicted node; none while a call runs. */
   private final Map<NodeId, Integer> exitCodes = new ConcurrentSkipListMap<>();
@@ -40,33 +34,13 @@ public final class Evictions {
    */
   public void decide(
       MembershipRequested change, Eviction eviction, BiConsumer<Outcome, String> ended) {
-    if (!hasCommand) {
-      replica.change(change, ended);
-    } else if (change.from().featureLevel() >= FeatureLevel.DRAINING) {
-      replica.change(change.with(eviction), ended);
-    } else if (eviction.node().equals(replica.self())) {
-      ended.accept(
-          Outcome.REFUSED,
-          "%s leads, and below feature level %d no other node would learn of its eviction; hand leadership over first"
-              .formatted(eviction.node(), FeatureLevel.DRAINING));
-    } else {
-      replica.change(
-          change,
-          (outcome, detail) -> {
-            if (outcome == Outcome.DONE) {
-              onlyHere.put(eviction.node(), eviction);
-            }
-            ended.accept(outcome, detail);
-          });
-    }
+    replica.change(hasCommand ? change.with(eviction) : change, ended);
   }
 
   /** Requests that this takes the place of {@code before}; refused if that has changed. */
   void replace(Eviction before, Eviction next, BiConsumer<Outcome, String> ended) {
     Membership now = replica.membership();
-    if (onlyHere.replace(before.node(), before, next)) {
-      ended.accept(Outcome.DONE, next.toString());
-    } else if (now.evictions().contains(before)) {
+    if (now.evictions().contains(before)) {
       replica.change(
           new MembershipRequested(now, now.with(next), Caution.WAIT_FOR_MAJORITIES), ended);
     } else {
@@ -76,14 +50,7 @@ public final class Evictions {
 
   /** All of them, finished or not. */
   List<Eviction> all() {
-    List<Eviction> all = new ArrayList<>(replica.membership().evictions());
-    all.addAll(onlyHere.values());
-    return all;
-  }
-
-  /** Whether no other node can finish this eviction. */
-  boolean isOnlyHere(Eviction eviction) {
-    return onlyHere.containsKey(eviction.node());
+    return replica.membership().evictions();
   }
 
   /** This node begins to call the fence command for that one. */

@@ -2,11 +2,11 @@ package dev.palisade.kv.server.observe;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.raft.jobs.Job;
-import dev.palisade.tls.Tls;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

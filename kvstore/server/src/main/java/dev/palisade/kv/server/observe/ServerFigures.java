@@ -144,11 +144,11 @@ public final class ServerFigures {
         Stream.concat(founding().stream(), members.stream()).toList());
   }
 
-  /** Empty once this node takes part, and its state has the rules of its founders. */
+  /** Empty once this node takes part, and its state has the level at which it serves. */
   private Optional<HealthCheck> founding() {
     String obstacle = node.obstacle();
     if (obstacle == null && edge.isFounding()) {
-      obstacle = "this node has not applied the first entries of its cluster yet";
+      obstacle = "this node has not applied the entry with which its cluster begins to serve";
     }
     return Optional.ofNullable(obstacle).map(why -> new HealthCheck("founding", false, why));
   }

@@ -1,13 +1,13 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.internal.tls.Handshakes;
+import dev.palisade.internal.tls.Probation;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.etcd.gateway.Http2Output;
 import dev.palisade.kv.internals.Internals;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.sockets.UnixConnection;
-import dev.palisade.tls.Handshakes;
-import dev.palisade.tls.Probation;
 import io.grpc.Context;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.internal.tls.Handshakes;
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.internals.Internals;
 import dev.palisade.kv.internals.Negotiation;
@@ -7,8 +9,6 @@ import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.raft.sockets.OptionalTls;
-import dev.palisade.tls.Handshakes;
-import dev.palisade.tls.Tls;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.NettyServerBuilder;

@@ -2,10 +2,10 @@ package dev.palisade.kv.server.port;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import dev.palisade.internal.tls.Handshakes;
+import dev.palisade.internal.tls.Probation;
 import dev.palisade.kv.internals.Internals;
 import dev.palisade.raft.jobs.Job;
-import dev.palisade.tls.Handshakes;
-import dev.palisade.tls.Probation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;

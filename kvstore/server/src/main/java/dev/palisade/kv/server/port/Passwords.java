@@ -18,6 +18,7 @@ import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
@@ -27,6 +28,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +123,17 @@ public final class Passwords implements PasswordChecks {
     }
     byte[] salt = randomBytes(NOBODY.salt().length);
     return new Credential.Password(
-        0, NOBODY.iterations(), salt, Pbkdf2.hash(password, salt, NOBODY.iterations()));
+        0, NOBODY.iterations(), salt, pbkdf2(password, salt, NOBODY.iterations()));
+  }
+
+  private static byte[] pbkdf2(String password, byte[] salt, int iterations) {
+    PBEKeySpec key =
+        new PBEKeySpec(password.toCharArray(), salt, iterations, 8 * NOBODY.hash().length);
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(key).getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no PBKDF2 with SHA-512", e);
+    }
   }
 
   private void deliver(Connection to, Proof proof, Consumer<@Nullable Proof> then) {
@@ -159,8 +172,8 @@ public final class Passwords implements PasswordChecks {
     boolean isRight = mostCost > 0 && Bcrypt.matches(login.password(), stored, mostCost);
     if (mostCost == 0 || all(now, Credential.Password.class).findAny().isPresent()) {
       Credential.Password own = pbkdf2Of(now, login.name());
-      byte[] hash = Pbkdf2.hash(login.password(), own.salt(), own.iterations());
-      var _ = Pbkdf2.hash(login.password(), own.salt(), fillerIterations(now, login.name()));
+      byte[] hash = pbkdf2(login.password(), own.salt(), own.iterations());
+      var _ = pbkdf2(login.password(), own.salt(), 1 + fillerIterations(now, login.name()));
       isRight |= MessageDigest.isEqual(hash, own.hash()) && !own.equals(NOBODY);
     }
     remember(isRight ? right : wrong, digest(login, stored));

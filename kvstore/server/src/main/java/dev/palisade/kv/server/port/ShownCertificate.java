@@ -1,9 +1,9 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.internal.tls.CertificateName;
+import dev.palisade.internal.tls.HolderNames;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
-import dev.palisade.tls.CertificateName;
-import dev.palisade.tls.HolderNames;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

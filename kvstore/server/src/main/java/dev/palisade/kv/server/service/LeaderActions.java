@@ -1,7 +1,6 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.forward.AdminHandler;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.wire.WireErrors;
@@ -27,15 +26,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The actions of operators that only the leader takes, for its own clients and for followers. */
-public record LeaderActions(
-    Replica<?> replica, Leadership leadership, Connections connections, Evictions evictions)
+public record LeaderActions(Replica<?> replica, Leadership leadership, Evictions evictions)
     implements AdminHandler {
   @Override
   public void run(OperatorRequest request, Proof proof, Consumer<OperatorAnswer> then) {
     if (request.hasTransfer()) {
       transfer(request.getTransfer(), then);
     } else {
-      change(request.getChange(), proof, then);
+      change(request.getChange(), then);
     }
   }
 
@@ -84,13 +82,12 @@ public record LeaderActions(
             .build());
   }
 
-  private void change(ChangeMembershipRequest request, Proof proof, Consumer<OperatorAnswer> then) {
+  private void change(ChangeMembershipRequest request, Consumer<OperatorAnswer> then) {
     if (replica.status().role() != RoleName.LEADER) {
       then.accept(of(leadership.refusal(System.nanoTime())));
       return;
     }
-    Eviction eviction =
-        MembershipChange.evictionOf(request, node -> connections.takeAnnounced(node, proof));
+    Eviction eviction = MembershipChange.evictionOf(request);
     MembershipRequested change;
     try {
       change = MembershipChange.of(replica.membership(), request);

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the change that an operator requests to the membership in force. */
@@ -43,16 +42,8 @@ final class MembershipChange {
         now, request.hasByUrl() ? byUrl(now, request) : target(now, request), caution);
   }
 
-  /**
-   * The eviction that is part of this request; null for none. Call it first, once for each request.
-   *
-   * @param announced takes the eviction of a node that the caller has announced, if any
-   */
-  static @Nullable Eviction evictionOf(
-      ChangeMembershipRequest request, IntFunction<@Nullable Eviction> announced) {
-    if (!request.hasEvict()) {
-      return request.getRemoveCount() == 1 ? announced.apply(request.getRemove(0)) : null;
-    }
+  /** The eviction that is part of this request; null for none. */
+  static @Nullable Eviction evictionOf(ChangeMembershipRequest request) {
     return request.getEvict() > 0
         ? Eviction.decided(new NodeId(request.getEvict()), request.getReason())
         : null;

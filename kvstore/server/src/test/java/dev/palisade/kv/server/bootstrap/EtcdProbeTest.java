@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.palisade.kv.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.tls.Protocols;
-import dev.palisade.tls.TlsRules;
+import dev.palisade.internal.tls.Protocols;
+import dev.palisade.internal.tls.TlsRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

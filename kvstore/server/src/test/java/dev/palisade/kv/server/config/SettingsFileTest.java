@@ -3,7 +3,7 @@ package dev.palisade.kv.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -59,13 +59,12 @@ class SettingsFileTest {
   }
 
   @Test
-  void aNodeKeepsTheFolderThatItHasUnderTheLiteralName() throws IOException {
+  void aNodeDoesNotStartEmptyBesideALogUnderTheLiteralName() throws IOException {
     Path literal = home.resolve("d # fast");
     Files.createDirectories(literal.resolve("log"));
     Files.createDirectories(home.resolve("d"));
-    assertThat(load("data=" + literal).data()).isEqualTo(literal);
-    Files.createDirectories(home.resolve("d/log"));
-    assertRefused("data=" + literal, "line 4", "'" + literal + "' or '" + home.resolve("d") + "'");
+    assertRefused("data=" + literal, "line 4", "'" + literal + "' holds a log");
+    assertThat(load("data=\"" + literal + "\"").data()).isEqualTo(literal);
     Path variable = Files.createDirectory(home.resolve("${NODE}"));
     assertThat(load("data=" + variable).data()).isEqualTo(variable);
   }
@@ -102,13 +101,9 @@ class SettingsFileTest {
   }
 
   @Test
-  void aLoneHashInACommandGetsAWarningThatShowsNoArgument() throws IOException {
-    assertThat(load("data=d\nfence-command=off s3cret # s3cret").warnings())
-        .singleElement()
-        .asString()
-        .contains("line 5", "ends at a lone #", "write \\#")
-        .doesNotContain("s3cret");
-    for (String clear : List.of("off \\# 3", "off #3", "'off 3' # the switch", " # none")) {
+  void aCommentAfterACommandGetsNoWarning() throws IOException {
+    for (String clear :
+        List.of("off # 3", "off \\# 3", "off #3", "'off 3' # the switch", " # none")) {
       assertThat(load("data=d # fast\nfence-command=" + clear).warnings()).as(clear).isEmpty();
     }
   }
@@ -131,9 +126,10 @@ class SettingsFileTest {
 
   @Test
   void whatIsUnclearIsRefusedWithItsLine() throws IOException {
-    for (String folder : List.of("$HOME/d", "/srv/${NODE}", "~ann/d", "\"/d", "/d\"", "“/d”")) {
+    for (String folder : List.of("$HOME/d", "/srv/${NODE}", "~ann/d", "/d\"", "“/d”")) {
       assertRefused("data=" + folder, "line 4", "write the full path");
     }
+    assertRefused("data=\"/d", "line 4: the quotes");
     assertRefused("data= # later", "line 4", "names no folder");
     assertRefused("data=d # on C:\\\ntls=t", "line 4: a backslash continues a comment");
     assertRefused("data=d\nfence-command=\"/my tools/off\" now", "line 5: the quotes");
@@ -148,11 +144,12 @@ class SettingsFileTest {
   void aFileIsInUtf8OrUtf16() throws IOException {
     String text = (FIRST + "# é\ndata=d\n").replace("\n", "\r\n");
     for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      assertThat(load(Map.of(), text.getBytes(charset)).data()).hasToString("d");
+      assertThatThrownBy(() -> load(Map.of(), text.getBytes(charset)))
+          .hasMessageContaining("save the file as UTF-8");
       assertThat(load(Map.of(), ("\ufeff" + text).getBytes(charset)).data()).hasToString("d");
     }
     assertThatThrownBy(() -> load(Map.of(), text.getBytes(StandardCharsets.ISO_8859_1)))
-        .hasMessageContaining("line 4 is not valid UTF-8");
+        .hasMessageContaining("save the file as UTF-8");
     assertThatThrownBy(() -> load(Map.of(), text.getBytes(StandardCharsets.UTF_32LE)))
         .hasMessageContaining("save the file as UTF-8");
   }

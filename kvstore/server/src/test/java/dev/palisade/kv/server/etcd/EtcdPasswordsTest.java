@@ -9,6 +9,8 @@ import static dev.palisade.kv.etcd.TestUsers.outcomeOf;
 import static dev.palisade.kv.etcd.TestUsers.withHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.kv.server.port.Bcrypt;
 import dev.palisade.proto.etcd.AuthEnableRequest;
@@ -22,8 +24,6 @@ import dev.palisade.proto.etcd.AuthUserListRequest;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.proto.etcd.UserAddOptions;
 import dev.palisade.raft.NodeId;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;

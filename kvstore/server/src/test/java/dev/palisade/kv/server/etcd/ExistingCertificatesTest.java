@@ -7,6 +7,7 @@ import static dev.palisade.kv.etcd.TestUsers.OK;
 import static dev.palisade.kv.etcd.TestUsers.outcomeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthUserAddRequest;
@@ -16,8 +17,8 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
-import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
@@ -173,6 +174,7 @@ class ExistingCertificatesTest {
             .setHello(
                 Hello.newBuilder()
                     .setProtocol(1)
+                    .setFeatureLevel(FeatureLevel.newest())
                     .setClusterId(7)
                     .setFrom(as)
                     .setTo(1)

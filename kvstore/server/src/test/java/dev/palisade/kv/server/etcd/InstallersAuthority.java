@@ -1,9 +1,9 @@
 package dev.palisade.kv.server.etcd;
 
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.TlsFiles;
-import dev.palisade.tls.issue.CertificateAuthority;
-import dev.palisade.tls.issue.CertificateAuthority.Validity;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.TlsFiles;
+import dev.palisade.internal.tls.issue.CertificateAuthority;
+import dev.palisade.internal.tls.issue.CertificateAuthority.Validity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.etcd.call.LongMessage;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.server.etcd.PausingClient.Protocol;
@@ -19,8 +21,6 @@ import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.proto.etcd.WatchResponse;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
 import io.grpc.BindableService;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.proto.etcd.WatchResponse;
-import dev.palisade.tls.Tls;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.etcd;
 
+import dev.palisade.internal.tls.Tls;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connections;
@@ -19,7 +20,6 @@ import dev.palisade.kv.server.port.Passwords;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.raft.runtime.SystemTime;
-import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

@@ -2,8 +2,8 @@ package dev.palisade.kv.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.admission.AnnouncedEviction;
 import dev.palisade.kv.server.ServerCluster;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.EvictionState;
@@ -243,7 +242,7 @@ class EvictionHookTest {
   }
 
   private static ByteString key(NodeId node) {
-    return ByteString.copyFromUtf8(AnnouncedEviction.PREFIX + node.value());
+    return ByteString.copyFromUtf8(EvictionHook.KEY_PREFIX + node.value());
   }
 
   private String script(String text) throws IOException {

@@ -2,14 +2,14 @@ package dev.palisade.kv.server.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.internal.tls.CertificateName;
+import dev.palisade.internal.tls.NodeIdentity;
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.TlsFiles;
+import dev.palisade.internal.tls.TlsRules;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.server.config.NodeTls;
-import dev.palisade.tls.CertificateName;
-import dev.palisade.tls.NodeIdentity;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.TlsFiles;
-import dev.palisade.tls.TlsRules;
-import dev.palisade.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

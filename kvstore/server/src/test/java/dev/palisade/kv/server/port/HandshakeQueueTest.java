@@ -2,12 +2,12 @@ package dev.palisade.kv.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.internal.tls.Tls;
+import dev.palisade.internal.tls.issue.CertificateFolder;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.raft.jobs.EventLoops;
 import dev.palisade.raft.runtime.SystemTime;
-import dev.palisade.tls.Tls;
-import dev.palisade.tls.issue.CertificateFolder;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;

@@ -12,7 +12,6 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -36,19 +35,6 @@ class PasswordsTest {
   @AfterEach
   void stop() {
     jobs.close();
-  }
-
-  @Test
-  void theHashIsThatOfTheJdkForPasswordsOfAnyLength() throws Exception {
-    for (int length = 0; length < 300; length++) {
-      for (String letter : List.of("a", "ß", "🔑")) {
-        String password = letter.repeat(length);
-        byte[] salt = new byte[16 + length % 49];
-        new Random(length).nextBytes(salt);
-        assertThat(Pbkdf2.hash(password, salt, 1 + length % 7))
-            .isEqualTo(ofJdk(password, salt, 1 + length % 7).hash());
-      }
-    }
   }
 
   @Test

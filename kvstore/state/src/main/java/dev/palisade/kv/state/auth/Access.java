@@ -16,6 +16,7 @@ import dev.palisade.kv.state.command.Usage;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.nio.ByteBuffer;
@@ -26,8 +27,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ public final class Access {
   private static final byte[] ENFORCED = {1};
 
   private final StateHash hash;
-  private final BooleanSupplier drains;
+  private final Supplier<Rules> rules;
   private final LongSupplier revision;
   private final WatchRights watchRights;
 
@@ -61,12 +62,11 @@ public final class Access {
   private volatile long version;
 
   /**
-   * @param drains whether the cluster has {@link dev.palisade.raft.FeatureLevel#DRAINING}
    * @param revision the newest one
    */
-  public Access(StateHash hash, BooleanSupplier drains, LongSupplier revision) {
+  public Access(StateHash hash, Supplier<Rules> rules, LongSupplier revision) {
     this.hash = hash;
-    this.drains = drains;
+    this.rules = rules;
     this.revision = revision;
     watchRights = new WatchRights(hash);
   }
@@ -211,7 +211,7 @@ public final class Access {
               + "' first");
     }
     store(change, batch);
-    if (drains.getAsBoolean() || watchRights.isInUse()) {
+    if (rules.get().datesWatchRights() || watchRights.isInUse()) {
       var names = new WatchRights.Names(change.roles.keySet(), change.principals.keySet());
       watchRights.changed(policy, next, names, revision.getAsLong() + 1, batch);
     }

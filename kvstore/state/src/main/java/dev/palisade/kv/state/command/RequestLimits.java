@@ -1,6 +1,6 @@
 package dev.palisade.kv.state.command;
 
-import dev.palisade.raft.FeatureLevel;
+import dev.palisade.kv.state.store.Rules;
 
 /**
  * How large values and transactions may be. The node that a client calls judges by its settings.
@@ -19,18 +19,18 @@ public record RequestLimits(
   /** The lowest max-request-bytes: every key can still be read and deleted. */
   public static final int LEAST_BYTES = 16 << 10;
 
-  /** Below {@link FeatureLevel#ANY_SIZE}. Old logs depend on them: never change. */
+  /** Without {@link Rules#takesAnySize}. Old logs depend on them: never change. */
   public static final RequestLimits ORIGINAL =
       new RequestLimits(Limits.VALUE_BYTES, 3 << 19, 4 << 20, 128, 4_096, 384);
 
-  /** From that level on. Such a request fits a log record, a frame and an object of the archive. */
+  /** With it. Such a request fits a log record, a frame and an object of the archive. */
   public static final RequestLimits CEILING =
       new RequestLimits(
           Limits.LARGEST_VALUE_BYTES, Limits.LARGEST_VALUE_BYTES, 11 << 20, 16_384, 32_768, 32_768);
 
-  /** What every replica applies at this feature level. */
-  public static RequestLimits atLevel(int featureLevel) {
-    return featureLevel >= FeatureLevel.ANY_SIZE ? CEILING : ORIGINAL;
+  /** What every replica applies under these rules. */
+  public static RequestLimits of(Rules rules) {
+    return rules.takesAnySize() ? CEILING : ORIGINAL;
   }
 
   /** What a node with these settings takes from its clients; never more than the ceiling. */

@@ -5,8 +5,8 @@ import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,18 +19,17 @@ public final class FenceList {
   private FenceList() {}
 
   /** The requested page of a store at this revision. */
-  public static Query.Answer page(
-      Store store, Query.ListFences list, long revision, int featureLevel) {
+  public static Query.Answer page(Store store, Query.ListFences list, long revision, Rules rules) {
     FencePage page = new FencePage(list.limit());
     List<FenceState> fences =
         list.afterPrefix().length == 0 ? fences(store, list.afterFence(), page) : List.of();
     List<Query.Protection> protections =
-        page.isFull() ? List.of() : protections(store, list.afterPrefix(), page, featureLevel);
+        page.isFull() ? List.of() : protections(store, list.afterPrefix(), page, rules);
     return new Query.Answer.FencesListed(fences, protections, page.isFull(), revision);
   }
 
-  public static List<Query.Protection> firstProtections(Store store, int most, int featureLevel) {
-    return protections(store, new byte[0], new FencePage(most), featureLevel);
+  public static List<Query.Protection> firstProtections(Store store, int most, Rules rules) {
+    return protections(store, new byte[0], new FencePage(most), rules);
   }
 
   private static List<FenceState> fences(Store store, String after, FencePage page) {
@@ -48,7 +47,7 @@ public final class FenceList {
   }
 
   private static List<Query.Protection> protections(
-      Store store, byte[] after, FencePage page, int featureLevel) {
+      Store store, byte[] after, FencePage page, Rules rules) {
     List<Query.Protection> found = new ArrayList<>();
     byte[] key = Protections.keyOf(after);
     byte[] from = after.length == 0 ? key : Arrays.copyOf(key, key.length + 1);
@@ -60,7 +59,7 @@ public final class FenceList {
         if (!page.take(Protections.costOf(prefix, by))) {
           break;
         }
-        if (featureLevel >= FeatureLevel.SAFE_DEFAULTS && by instanceof LockKeys lock) {
+        if (rules.provesStrictly() && by instanceof LockKeys lock) {
           by = new LockKeys(lock.key(), true); // Whatever its row says.
         }
         found.add(new Query.Protection(prefix, by));

@@ -4,6 +4,7 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.keys.LockHolder.Rank;
 import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,16 +51,16 @@ public final class KeyLocks {
 
   private final Store store;
   private final Keyspace keyspace;
-  private final int featureLevel;
+  private final Rules rules;
   private final TreeMap<byte[], Integer> keysByName = new TreeMap<>(Arrays::compareUnsigned);
   private long nameBytes;
   private int rowsLeft;
   private boolean isPartial;
 
-  public KeyLocks(Store store, Keyspace keyspace, int featureLevel) {
+  public KeyLocks(Store store, Keyspace keyspace, Rules rules) {
     this.store = store;
     this.keyspace = keyspace;
-    this.featureLevel = featureLevel;
+    this.rules = rules;
   }
 
   /**
@@ -157,7 +158,7 @@ public final class KeyLocks {
                 .thenComparing(Version::key, Arrays::compareUnsigned));
     long members = 0;
     Version oldest = null;
-    Rank best = own == null ? Rank.NONE : LockHolder.rankOf(lock, own, featureLevel);
+    Rank best = own == null ? Rank.NONE : LockHolder.rankOf(lock, own, rules);
     if (best != Rank.OWN_KEY) {
       int limit = rowsLeft - MOST_ROWS_OF_A_QUEUE;
       try (VersionScan scan = keyspace.scan(lock.queue(), Store.Direction.ASCENDING)) {
@@ -167,7 +168,7 @@ public final class KeyLocks {
             return Optional.empty();
           }
           oldest = oldest == null || key.createRevision() < oldest.createRevision() ? key : oldest;
-          Rank rank = LockHolder.rankOf(lock, key, featureLevel);
+          Rank rank = LockHolder.rankOf(lock, key, rules);
           if (rank.compareTo(best) < 0) {
             best = rank;
             first.clear();

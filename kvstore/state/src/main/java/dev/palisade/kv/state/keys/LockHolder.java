@@ -2,7 +2,7 @@ package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.LockKeys;
-import dev.palisade.raft.FeatureLevel;
+import dev.palisade.kv.state.store.Rules;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +28,13 @@ public final class LockHolder {
   }
 
   private final LockKeys lock;
-  private final int featureLevel;
+  private final Rules rules;
   private Rank best = Rank.NONE;
   private @Nullable Version oldest;
 
-  private LockHolder(LockKeys lock, int featureLevel) {
+  private LockHolder(LockKeys lock, Rules rules) {
     this.lock = lock;
-    this.featureLevel = featureLevel;
+    this.rules = rules;
   }
 
   /**
@@ -43,8 +43,8 @@ public final class LockHolder {
    * @param restoredAt the revision of the last restore. An older key proves nothing: the cluster of
    *     the backup may have deposed its holder since
    */
-  public static byte[] of(LockKeys lock, KeyReader reader, long restoredAt, int featureLevel) {
-    LockHolder search = new LockHolder(lock, featureLevel);
+  public static byte[] of(LockKeys lock, KeyReader reader, long restoredAt, Rules rules) {
+    LockHolder search = new LockHolder(lock, rules);
     Version holder = search.find(reader);
     return holder != null && holder.createRevision() > restoredAt ? holder.key() : new byte[0];
   }
@@ -59,7 +59,7 @@ public final class LockHolder {
   }
 
   private boolean offer(Version version) {
-    Rank rank = rankOf(lock, version, featureLevel);
+    Rank rank = rankOf(lock, version, rules);
     boolean isOlder = oldest != null && version.createRevision() < oldest.createRevision();
     if (rank.compareTo(best) < 0 || (rank == best && isOlder)) {
       best = rank;
@@ -69,16 +69,16 @@ public final class LockHolder {
   }
 
   /** The rank of the lock's own key, or of a key in {@link LockKeys#queue}. */
-  static Rank rankOf(LockKeys lock, Version version, int featureLevel) {
-    return rankOf(lock, version.key(), version.lease() != 0, featureLevel);
+  static Rank rankOf(LockKeys lock, Version version, Rules rules) {
+    return rankOf(lock, version.key(), version.lease() != 0, rules);
   }
 
   /** Whether the lock's own key, or a key in {@link LockKeys#queue}, can ever be the holder's. */
   static boolean canHold(LockKeys lock, byte[] key, boolean hasLease) {
-    return rankOf(lock, key, hasLease, FeatureLevel.SAFE_DEFAULTS) != Rank.NONE;
+    return rankOf(lock, key, hasLease, Rules.NEWEST) != Rank.NONE;
   }
 
-  private static Rank rankOf(LockKeys lock, byte[] key, boolean hasLease, int featureLevel) {
+  private static Rank rankOf(LockKeys lock, byte[] key, boolean hasLease, Rules rules) {
     int nameEnd = lock.key().length;
     if (key.length == nameEnd) {
       return hasLease ? Rank.OWN_KEY : Rank.OWN_KEY_WITHOUT_LEASE;
@@ -93,6 +93,6 @@ public final class LockHolder {
     if (idStart == nameEnd + 1) {
       return Rank.IN_QUEUE;
     }
-    return featureLevel >= FeatureLevel.TRAILING_SLASH ? Rank.AFTER_SLASHES : Rank.NONE;
+    return rules.ranksKeysAfterSlashes() ? Rank.AFTER_SLASHES : Rank.NONE;
   }
 }

@@ -9,7 +9,7 @@ import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.keys.TxnPath.Shown;
 import dev.palisade.kv.state.lease.QueueKeys;
-import dev.palisade.raft.FeatureLevel;
+import dev.palisade.kv.state.store.Rules;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -53,7 +53,7 @@ public final class Proofs {
   private final TreeMap<byte[], Known> locks = new TreeMap<>(Arrays::compareUnsigned);
 
   /**
-   * Judges by the rules of this feature level.
+   * Judges by these rules.
    *
    * @param provesFence whether one of these live tokens gives the right to write for this fence
    */
@@ -62,12 +62,12 @@ public final class Proofs {
       KeyReader reader,
       Function<LockKeys, byte[]> holderOf,
       BiPredicate<String, List<Guard>> provesFence,
-      int featureLevel) {
+      Rules rules) {
     this.keyspace = keyspace;
     this.reader = reader;
     this.holderOf = holderOf;
     this.provesFence = provesFence;
-    isStrict = featureLevel >= FeatureLevel.SAFE_DEFAULTS;
+    isStrict = rules.provesStrictly();
   }
 
   boolean passes(Step.Put put, Shown shown, Protector by) {

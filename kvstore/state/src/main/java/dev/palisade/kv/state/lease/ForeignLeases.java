@@ -9,7 +9,6 @@ import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.MembershipRow;
-import dev.palisade.raft.FeatureLevel;
 import java.util.Collection;
 
 /**
@@ -54,9 +53,7 @@ public record ForeignLeases(
   }
 
   private boolean isInForce() {
-    return isFromEtcd
-        && membership.featureLevel() >= FeatureLevel.ETCD_LEASES
-        && leases.shares().of("") > 0;
+    return isFromEtcd && membership.rules().keepsRightsOfEtcdLeases() && leases.shares().of("") > 0;
   }
 
   private boolean covers(long id) {

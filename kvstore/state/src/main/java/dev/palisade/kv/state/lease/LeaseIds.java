@@ -7,7 +7,6 @@ import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.clock.Hlc;
 import java.util.function.LongPredicate;
 
@@ -98,7 +97,7 @@ public final class LeaseIds {
 
   /** A revoke has found no lease with this id. Keeps I1. */
   public void bar(long id, Batch batch) {
-    if (membership.featureLevel() >= FeatureLevel.SPARE_LEASES && isUsableSpare(id)) {
+    if (membership.rules().barsSpareIds() && isUsableSpare(id)) {
       replace(Layout.BARRED_LEASE_KEY, barred, id, batch);
       barred = id;
     }
@@ -121,7 +120,7 @@ public final class LeaseIds {
   }
 
   private boolean followsClock() {
-    return membership.featureLevel() >= FeatureLevel.ONE_TRANSACTION;
+    return membership.rules().leaseIdsFollowClock();
   }
 
   private static long microsOf(long hlc) {

@@ -9,7 +9,6 @@ import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,7 +83,7 @@ public final class Leases {
 
   /** Whether a lease may have any number of keys. */
   boolean takeAnyKeys() {
-    return membership.featureLevel() >= FeatureLevel.ANY_SIZE;
+    return membership.rules().takesAnySize();
   }
 
   /** How much disk the ends of the wide leases may take; nobody can refuse them. Any thread. */

@@ -3,7 +3,6 @@ package dev.palisade.kv.state.legacy;
 import static java.util.Objects.requireNonNull;
 
 import dev.palisade.kv.state.command.Codes;
-import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Dialect;
@@ -12,10 +11,8 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.PayloadReader;
 import dev.palisade.kv.state.command.PayloadWriter;
 import dev.palisade.kv.state.command.Query;
-import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
-import dev.palisade.raft.FeatureLevel;
 import java.util.List;
 
 /** The bytes of a transaction that cannot nest, and of its outcome. */
@@ -31,17 +28,6 @@ public final class FlatTxnCodec {
   private static final int PUT_WITH_LEASE = 4;
 
   private FlatTxnCodec() {}
-
-  /** The request in a form that all members of a cluster at this level read, if it has one. */
-  public static Request forLevel(Request request, int level) {
-    if (level < FeatureLevel.ONE_TRANSACTION
-        && request.command() instanceof Command.Txn txn
-        && txn.dialect() == Dialect.PAGED) {
-      Command flat = new Command.Txn(txn.root(), txn.guards(), Dialect.FLAT);
-      return new Request(request.once(), flat, request.answer(), request.caller());
-    }
-    return request;
-  }
 
   public static void write(PayloadWriter writer, Step.Choice root) {
     writer.varint(root.conditions().size());

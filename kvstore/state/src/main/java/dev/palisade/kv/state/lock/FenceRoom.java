@@ -6,11 +6,12 @@ import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.Protections;
+import dev.palisade.kv.state.store.Rules;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ public final class FenceRoom {
   private final Fences fences;
   private final Protections protections;
   private final Locks locks;
-  private final BooleanSupplier drains;
+  private final Supplier<Rules> rules;
   private final int atOnce;
 
   /**
@@ -47,11 +48,11 @@ public final class FenceRoom {
   /** What the last search added to {@link Fences#unreleased} to get the fences in use. */
   private int correction;
 
-  public FenceRoom(Fences fences, Protections protections, Locks locks, BooleanSupplier drains) {
+  public FenceRoom(Fences fences, Protections protections, Locks locks, Supplier<Rules> rules) {
     this.fences = fences;
     this.protections = protections;
     this.locks = locks;
-    this.drains = drains;
+    this.rules = rules;
     atOnce = Math.max(1, fences.most() / SEARCHES_TO_FORGET_ALL);
     fences.watch(this::changed);
   }
@@ -61,19 +62,19 @@ public final class FenceRoom {
    * protects a prefix, is known only as of the last search.
    */
   public int inUse() {
-    return drains.getAsBoolean()
+    return rules.get().forgetsFreeFences()
         ? Math.clamp(fences.unreleased() + (long) correction, 0, fences.count())
         : fences.count();
   }
 
   /** Whether {@link #make} would search. The store must then have all earlier changes. */
   public boolean searchesFor(String fence) {
-    return fences.isFull() && drains.getAsBoolean() && fences.find(fence) == null;
+    return fences.isFull() && rules.get().forgetsFreeFences() && fences.find(fence) == null;
   }
 
   /** Below the feature level that forgets fences: the refusal of a new one, or null. */
   public Outcome.@Nullable NoRoom refusalWithoutForgetting(String fence) {
-    return fences.isFull() && !drains.getAsBoolean() && fences.find(fence) == null
+    return fences.isFull() && !rules.get().forgetsFreeFences() && fences.find(fence) == null
         ? new Outcome.NoRoom(
             String.format(
                 Locale.ROOT, "limit of %,d fences reached; reuse an existing fence", fences.most()))

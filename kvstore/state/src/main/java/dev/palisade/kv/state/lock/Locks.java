@@ -12,7 +12,6 @@ import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.Comparator;
 import java.util.List;
@@ -166,7 +165,7 @@ public final class Locks {
 
   /** Whether a native lock and the etcd lock of its name exclude each other. */
   boolean excludesKeys() {
-    return membership.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+    return membership.rules().joinsLocksOfOneName();
   }
 
   /** Whether the keys of the etcd lock with this name keep the native one from being granted. */
@@ -236,7 +235,7 @@ public final class Locks {
                   + " and values",
               bytes.limit()));
     }
-    return moreBytes > 0 && membership.drains() && bytes.isUsedUpBy(owner)
+    return moreBytes > 0 && membership.rules().sharesLimits() && bytes.isUsedUpBy(owner)
         ? new Outcome.NoRoom(
             String.format(
                 Locale.ROOT,

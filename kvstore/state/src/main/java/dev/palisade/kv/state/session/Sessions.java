@@ -9,6 +9,7 @@ import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Rules;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Invariant;
@@ -17,8 +18,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,15 +39,15 @@ public final class Sessions {
   private final LinkedHashMap<Long, Session> byUse = new LinkedHashMap<>();
   private final LinkedHashSet<Session> changed = new LinkedHashSet<>();
   private final List<Session> removed = new ArrayList<>();
-  private final BooleanSupplier drains;
+  private final Supplier<Rules> rules;
   private final Shares open;
   private final Shares answers;
   private final Shares answerBytes;
 
-  public Sessions(StateHash hash, Bounds bounds, BooleanSupplier drains) {
+  public Sessions(StateHash hash, Bounds bounds, Supplier<Rules> rules) {
     this.hash = hash;
     this.bounds = bounds;
-    this.drains = drains;
+    this.rules = rules;
     open = new Shares(bounds.sessions());
     answers = new Shares(bounds.answers());
     answerBytes = new Shares(bounds.totalAnswerBytes());
@@ -175,12 +176,12 @@ public final class Sessions {
 
   private boolean hasRoom(Shares kept, Session session) {
     return kept.total() < kept.limit()
-        && !(drains.getAsBoolean() && kept.isUsedUpBy(session.owner()));
+        && !(rules.get().sharesLimits() && kept.isUsedUpBy(session.owner()));
   }
 
   /** The answer to a sequence for which there was no room; a retry gets it too. */
   public Outcome noRoom(Session session) {
-    return drains.getAsBoolean()
+    return rules.get().answersNoRoom()
         ? new Outcome.NoRoom(
             "no room for another answer of session "
                 + session.id()
@@ -211,7 +212,9 @@ public final class Sessions {
   }
 
   public boolean isFull() {
-    return !dropsOldest() && !drains.getAsBoolean() && byUse.size() >= bounds.sessions();
+    return !dropsOldest()
+        && !rules.get().replacesOldSessions()
+        && byUse.size() >= bounds.sessions();
   }
 
   /** Only a log of format 2 makes room in this way. */
@@ -224,7 +227,7 @@ public final class Sessions {
     while (dropsOldest() && byUse.size() >= bounds.sessions()) {
       remove(byUse.firstEntry().getValue());
     }
-    if (drains.getAsBoolean() && byUse.size() >= bounds.sessions()) {
+    if (rules.get().replacesOldSessions() && byUse.size() >= bounds.sessions()) {
       String largest = open.largest();
       remove(
           byUse.values().stream()

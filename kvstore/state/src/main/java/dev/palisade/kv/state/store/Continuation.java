@@ -1,6 +1,5 @@
 package dev.palisade.kv.state.store;
 
-import dev.palisade.raft.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /** How tokens, revisions and session ids continue after a restore. */
@@ -24,9 +23,9 @@ public enum Continuation {
    */
   KEPT_REVISIONS;
 
-  /** The jump of a state with this feature level and revision; null for none. */
-  public @Nullable RevisionJump jumpOf(int featureLevel, long revision) {
-    boolean isOld = featureLevel < FeatureLevel.ONE_HISTORY;
+  /** The jump of a state with these rules and this revision; null for none. */
+  public @Nullable RevisionJump jumpOf(Rules rules, long revision) {
+    boolean isOld = !rules.jumpsLittle();
     RevisionJump large = isOld ? RevisionJump.BY_TIMESTAMP : RevisionJump.LARGE;
     RevisionJump smallest = revision < RevisionJump.SMALL_BELOW ? RevisionJump.SMALL : large;
     return switch (this) {

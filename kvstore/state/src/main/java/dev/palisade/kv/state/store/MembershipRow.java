@@ -8,23 +8,20 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipRow {
   private final StateHash hash;
   private volatile byte @Nullable [] payload;
-  private volatile int featureLevel = FeatureLevel.OLDEST;
+  private volatile Rules rules = rulesOf(null);
 
-  /** The level that the state had in the cluster that it was restored from; 0 for none. */
-  private int inheritedLevel;
+  /** Those that the state had in the cluster that it was restored from; null for none. */
+  private @Nullable Rules inherited;
 
   public MembershipRow(StateHash hash) {
     this.hash = hash;
   }
 
   public void load(Store store) {
-    byte[] inherited = store.get(Layout.INHERITED_LEVEL_KEY);
-    if (inherited != null) {
-      RowDamage.requireLength("the inherited feature level", inherited, 1);
-      // 0.2.0 may have recovered this state from a newer log, without the rules of that log.
-      boolean isNewer = StateFormat.of(store).orElse(0) >= StateFormat.ONE_HISTORY;
-      inheritedLevel =
-          isNewer || inherited[0] < FeatureLevel.ONE_HISTORY ? inherited[0] : FeatureLevel.ANY_NODE;
+    byte[] row = store.get(Layout.INHERITED_LEVEL_KEY);
+    if (row != null) {
+      RowDamage.requireLength("the inherited feature level", row, 1);
+      inherited = Rules.inherited(row[0], StateFormat.of(store).orElse(0));
     }
     set(store.get(Layout.MEMBERSHIP_KEY));
   }
@@ -34,14 +31,9 @@ public final class MembershipRow {
     return payload;
   }
 
-  /** The level whose rules apply to the next entry. Any thread. */
-  public int featureLevel() {
-    return featureLevel;
-  }
-
-  /** Whether the rules of {@link FeatureLevel#DRAINING} apply. */
-  public boolean drains() {
-    return featureLevel >= FeatureLevel.DRAINING;
+  /** The rules that apply to the next entry. Any thread. */
+  public Rules rules() {
+    return rules;
   }
 
   public void change(ByteBuffer to, Batch batch) {
@@ -50,29 +42,29 @@ public final class MembershipRow {
     to.duplicate().get(bytes);
     hash.add(Layout.META, Layout.MEMBERSHIP_KEY, bytes);
     batch.put(Layout.MEMBERSHIP_KEY, bytes);
-    if (inheritedLevel > 0 && FeatureLevel.ofMembership(bytes) >= inheritedLevel) {
-      inheritedLevel = 0;
+    if (inherited != null && rulesOf(bytes).include(inherited)) {
+      inherited = null;
       batch.delete(Layout.INHERITED_LEVEL_KEY);
     }
     set(bytes);
     writeFormat(batch);
   }
 
-  /** Applies the rules of this level until the new cluster has reached it. */
-  public void inherit(int level, Batch batch) {
-    inheritedLevel = level;
-    batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {(byte) level});
+  /** Applies these rules until the new cluster has reached their level. */
+  public void inherit(Rules kept, Batch batch) {
+    inherited = kept;
+    batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {(byte) kept.level()});
     set(payload);
     writeFormat(batch);
   }
 
   /**
-   * The new cluster begins at the oldest level. A state that drains keeps its rules meanwhile: it
-   * may be full of free fences, which the older rules never forget.
+   * The new cluster begins at the oldest level. A state that forgets fences keeps its rules
+   * meanwhile: it may be full of free fences, which the older rules never forget.
    */
   public void forget(Batch batch) {
-    if (drains()) {
-      inherit(featureLevel, batch);
+    if (rules.forgetsFreeFences()) {
+      inherit(rules, batch);
     }
     unhash();
     batch.delete(Layout.MEMBERSHIP_KEY);
@@ -81,19 +73,19 @@ public final class MembershipRow {
 
   /** Older versions check the format of a backup, but not its level. */
   private void writeFormat(Batch batch) {
-    if (featureLevel >= FeatureLevel.ONE_HISTORY) {
-      int format =
-          featureLevel >= FeatureLevel.SWEEP_IN_STEPS
-              ? StateFormat.NEWEST
-              : StateFormat.ONE_HISTORY;
-      batch.put(Layout.FORMAT_KEY, Layout.formatRow(format));
+    if (rules.format() != 0) {
+      batch.put(Layout.FORMAT_KEY, Layout.formatRow(rules.format()));
     }
   }
 
   private void set(byte @Nullable [] bytes) {
     payload = bytes;
-    int own = bytes == null ? FeatureLevel.OLDEST : FeatureLevel.ofMembership(bytes);
-    featureLevel = Math.max(own, inheritedLevel);
+    Rules own = rulesOf(bytes);
+    rules = inherited == null || own.include(inherited) ? own : inherited;
+  }
+
+  private static Rules rulesOf(byte @Nullable [] membership) {
+    return membership == null ? Rules.FIRST : new Rules(FeatureLevel.ofMembership(membership));
   }
 
   private void unhash() {

@@ -2,8 +2,6 @@ package dev.palisade.raft.replica.bootstrap;
 
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.MemberAddress;
-import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
 import dev.palisade.raft.replica.bootstrap.PeerState.Misdirected;
 
 /**
@@ -20,14 +18,7 @@ public record Answer(PeerState state, Sender sender, int supportedLevel) {
 
   /** No node has answered. */
   public static Answer failure(PeerState state) {
-    return new Answer(state, new Sender.Unnamed(""));
-  }
-
-  /** The answer of a release that names no sender. A vote still says whose it is. */
-  public static Answer ofOlderRelease(PeerState state, String socket) {
-    return state instanceof Founding vote && vote.address() instanceof MemberAddress founder
-        ? new Answer(state, Sender.of(founder.peer(), founder, null), FeatureLevel.IN_PLACE)
-        : new Answer(state, new Sender.Unnamed(socket), FeatureLevel.IN_PLACE);
+    return new Answer(state, new Sender.Nobody());
   }
 
   /** What this answer says of the peer with this address. */

@@ -127,7 +127,7 @@ public final class Newcomer {
         && (!isMisdirected || running.idAt(answers.own()) > 0)) {
       running.members().addresses().values().forEach(answers::expect);
     }
-    return isMisdirected || answers.doubtsConnection(peer, answer.sender());
+    return isMisdirected;
   }
 
   /** The node with this address has called, so it may take this one for a member. */

@@ -13,7 +13,6 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Running;
 import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -28,9 +27,6 @@ final class PeerAnswers {
   /** Limits what strangers can make this node remember and dial. */
   private static final int MOST_PEERS = 2 * Membership.MOST_MEMBERS;
 
-  /** About five seconds. */
-  private static final int UNNAMED_ANSWERS_OF_A_CONNECTION = 50;
-
   private final MemberAddress own;
   private final List<String> listed;
   private final TreeSet<String> peers = new TreeSet<>();
@@ -43,7 +39,6 @@ final class PeerAnswers {
   private final TreeMap<String, PeerState> latest = new TreeMap<>();
 
   private final TreeMap<String, Long> calledAtNanos = new TreeMap<>();
-  private final TreeMap<String, Long> unnamedAnswers = new TreeMap<>();
   private final TreeMap<String, Integer> levels = new TreeMap<>();
   private boolean wasDialled;
 
@@ -89,7 +84,7 @@ final class PeerAnswers {
   /** The highest feature level that this node and these peers support. */
   int commonLevel(List<String> some) {
     return some.stream()
-        .mapToInt(peer -> levels.getOrDefault(peer, FeatureLevel.OLDEST))
+        .mapToInt(peer -> levels.getOrDefault(peer, FeatureLevel.BASELINE))
         .reduce(FeatureLevel.newest(), Math::min);
   }
 
@@ -145,16 +140,6 @@ final class PeerAnswers {
     return peers.stream().filter(each -> peer.equals(of(each))).findFirst().orElseThrow();
   }
 
-  /**
-   * Call it once for each answer. Nothing shows that a node without a name is the right one, so no
-   * connection to it lasts.
-   */
-  boolean doubtsConnection(String peer, Sender sender) {
-    return sender instanceof Sender.Unnamed
-        && (sharesSocket(peer)
-            || unnamedAnswers.merge(peer, 1L, Long::sum) % UNNAMED_ANSWERS_OF_A_CONNECTION == 0);
-  }
-
   /** For how many of these addresses a node of its own answers, this one included. Keeps N6. */
   long countNodesAt(Collection<MemberAddress> members) {
     long others =
@@ -176,8 +161,7 @@ final class PeerAnswers {
   boolean haveAllAnswered(boolean hasData) {
     return !mustListen(hasData)
         && all(Silent.class).findAny().isEmpty()
-        && all(Misdirected.class).findAny().isEmpty()
-        && peers.stream().noneMatch(this::sharesSocket);
+        && all(Misdirected.class).findAny().isEmpty();
   }
 
   /** This node counts too. */
@@ -215,8 +199,7 @@ final class PeerAnswers {
                             Endpoint.isSame(sender, own.peer())
                                 ? "this node itself"
                                 : "another node, " + sender);
-                case Foreign(var program) ->
-                    "is " + program + ", which cannot be in one cluster with Palisade";
+                case Foreign(var why) -> why;
                 case Preparing(var hasData) ->
                     hasData
                         ? "is reading its data"
@@ -226,19 +209,8 @@ final class PeerAnswers {
           if (obstacle != null && matters.test(state)) {
             all.add(peer + " " + obstacle);
           }
-          if (sharesSocket(peer) && senders.get(peer) instanceof Sender.Unnamed(var socket)) {
-            all.add(
-                "%s leads to %s, as another peer's address does. The release there does not say who answers, so the two count as one. Wait until each name leads to its own node, or upgrade those nodes"
-                    .formatted(peer, socket));
-          }
         });
     return all;
-  }
-
-  /** Whether a node that does not say who it is answers for this peer, and for another one. */
-  private boolean sharesSocket(String peer) {
-    return senders.get(peer) instanceof Sender.Unnamed sender
-        && Collections.frequency(senders.values(), sender) > 1;
   }
 
   private static boolean isNode(PeerState state) {

@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica.bootstrap;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -75,8 +76,23 @@ public sealed interface PeerState {
     }
   }
 
-  /** Another store, such as {@code etcd 3.5.30}. */
-  record Foreign(String program) implements PeerState {}
+  /**
+   * A program that cannot be in one cluster with this one.
+   *
+   * @param why follows the address of the peer in a sentence
+   */
+  record Foreign(String why) implements PeerState {
+    /** A version of Palisade below the baseline. */
+    public static final Foreign TOO_OLD =
+        new Foreign(
+            "runs a version that is too old to share a cluster with this one; "
+                + FeatureLevel.UPGRADE_STEPS);
+
+    /** Another store, such as {@code etcd 3.5.30}. */
+    public static Foreign store(String program) {
+      return new Foreign("is " + program + ", which cannot be in one cluster with Palisade");
+    }
+  }
 
   /**
    * The address leads to another node than the peer.

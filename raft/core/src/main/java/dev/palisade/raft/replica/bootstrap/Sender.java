@@ -32,12 +32,8 @@ public sealed interface Sender {
     }
   }
 
-  /**
-   * A node of release 0.4.0 or older.
-   *
-   * @param socket the other end of the connection
-   */
-  record Unnamed(String socket) implements Sender {}
+  /** No node of this cluster has answered. */
+  record Nobody() implements Sender {}
 
   /**
    * The node with this address in its settings.
@@ -58,6 +54,6 @@ public sealed interface Sender {
     all.add(address);
     all.removeIf(each -> Endpoint.defectOf(each) != null);
     // Nobody can ask for a node without a valid address.
-    return all.isEmpty() ? new Unnamed(address) : new Named(all.stream().distinct().toList(), id);
+    return all.isEmpty() ? new Nobody() : new Named(all.stream().distinct().toList(), id);
   }
 }

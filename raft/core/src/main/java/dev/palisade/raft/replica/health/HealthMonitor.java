@@ -1,6 +1,5 @@
 package dev.palisade.raft.replica.health;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
@@ -155,7 +154,6 @@ public final class HealthMonitor {
     }
     Membership membership = replica.membership();
     List<NodeId> members = membership.members().stream().sorted().toList();
-    detectors.allProbe(membership.featureLevel() >= FeatureLevel.ANY_NODE);
     detectors.canariesFailed(failedCanaries.get());
     detectors.stands(isLeaving ? Standing.LEAVING : isReady ? Standing.READY : Standing.NOT_READY);
     if (longStepNanos() != longStepsAtTurn) {

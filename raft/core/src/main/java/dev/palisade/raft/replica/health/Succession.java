@@ -1,6 +1,5 @@
 package dev.palisade.raft.replica.health;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
@@ -108,16 +107,6 @@ public final class Succession {
   }
 
   /**
-   * The lost members that keep the cluster below {@link FeatureLevel#SUCCESSORS}, although their
-   * applicants support it.
-   */
-  public List<NodeId> awaitingLevel(Membership now, Health health) {
-    return applications.keySet().stream()
-        .filter(each -> now.featureLevel() < FeatureLevel.SUCCESSORS && isSilent(each, now, health))
-        .toList();
-  }
-
-  /**
    * The next change; null for none. Call it a few times a second, and {@link #ended} for each plan.
    */
   public @Nullable Plan next(Status status, Membership now, Health health, long nowNanos) {
@@ -165,10 +154,6 @@ public final class Succession {
     NodeId newest = NamedMembers.twinOf(now, lost).orElse(lost);
     if (!isSilent(lost, now, health) || !isSilent(newest, now, health)) { // Keeps U1.
       return "still answers; check the name and the address of the empty node";
-    }
-    if (now.featureLevel() < FeatureLevel.SUCCESSORS) {
-      return "needs feature level %d; upgrade and start all other members"
-          .formatted(FeatureLevel.SUCCESSORS);
     }
     if (history.countOf(name) >= MOST_IN_AN_HOUR) { // Keeps U3.
       return "has lost its data %d times within an hour, and must wait; give it a disk that lasts"

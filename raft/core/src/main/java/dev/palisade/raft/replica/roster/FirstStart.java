@@ -1,6 +1,5 @@
 package dev.palisade.raft.replica.roster;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
@@ -41,14 +40,13 @@ final class FirstStart {
   /**
    * What a peer has last said.
    *
-   * @param folder {@link Roster#UNKNOWN_FOLDER} if it keeps no roster
    * @param voters according to that peer; the settings of this node may be outdated
    * @param level the highest feature level that it supports
    */
   private record Answer(long folder, boolean hasRun, List<NodeId> voters, int level, long atNanos) {
     /** Whether it may have data although its roster names no other member. */
     boolean hasOlderLog() {
-      return hasRun && (folder == Roster.OLDER_FOLDER || folder == Roster.UNKNOWN_FOLDER);
+      return hasRun && folder == Roster.OLDER_FOLDER;
     }
   }
 
@@ -103,26 +101,7 @@ final class FirstStart {
     if (known.cofounders().has(self)) {
       cofounders = known.cofounders();
     }
-    for (NodeId voter : voters) {
-      expect(voter);
-      // Such a voter cannot answer, and as a follower it sends this node nothing.
-      if (roster.lacksFolderOf(voter) && !answers.containsKey(voter)) {
-        putWithoutRoster(voter, true, voters, nowNanos);
-      }
-    }
-  }
-
-  /**
-   * A peer that keeps no roster sent a message. What it knows of this node shows in its heartbeats
-   * and beats during the wait.
-   */
-  void heardWithoutRoster(NodeId peer, boolean isEmpty, long nowNanos) {
-    putWithoutRoster(peer, !isEmpty, own.voters(), nowNanos);
-  }
-
-  /** Such a peer leads. It names no voters, but a majority follows it. */
-  void ledWithoutRoster(NodeId leader, long nowNanos) {
-    putWithoutRoster(leader, true, List.of(leader), nowNanos);
+    voters.forEach(this::expect);
   }
 
   /** Whether this node may begin. Ask after each turn: the wait starts with enough answers. */
@@ -141,8 +120,7 @@ final class FirstStart {
     if (enoughSinceNanos == null) {
       enoughSinceNanos = nowNanos;
     }
-    return peers.stream().allMatch(this::hasAnsweredItself)
-        || nowNanos - enoughSinceNanos >= PATIENCE_NANOS;
+    return answers.keySet().containsAll(peers) || nowNanos - enoughSinceNanos >= PATIENCE_NANOS;
   }
 
   /** The level that all founders support; 0 if it is unknown, or this node joins. */
@@ -209,14 +187,6 @@ final class FirstStart {
 
   private boolean isEmpty(NodeId node) {
     return node.equals(self) || (answers.get(node) instanceof Answer answer && !answer.hasRun());
-  }
-
-  private boolean hasAnsweredItself(NodeId peer) {
-    return answers.get(peer) instanceof Answer answer && answer.folder() != Roster.UNKNOWN_FOLDER;
-  }
-
-  private void putWithoutRoster(NodeId peer, boolean hasRun, List<NodeId> voters, long nowNanos) {
-    put(peer, new Answer(Roster.UNKNOWN_FOLDER, hasRun, voters, FeatureLevel.OLDEST, nowNanos));
   }
 
   private void put(NodeId peer, Answer answer) {

@@ -1,13 +1,11 @@
 package dev.palisade.raft.replica.roster;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.log.LogFailedException;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.spi.ReplicaListener;
@@ -142,15 +140,14 @@ public final class RosterKeeper {
   }
 
   /**
-   * The log is older than the roster. A level above the oldest means that every founder has
-   * answered, and a leader promotes only learners that have caught up. So all voters count as
-   * having run. That refuses a founder that answered and died before it began, which errs on the
-   * safe side.
+   * The log is older than the roster. Once a cluster has raised its level, it may have served, so
+   * all voters count as having run. That also refuses a founder that has never started, which errs
+   * on the safe side: the operator replaces it.
    */
   private void recordWhatTheLogProves(HardState hardState) {
     record(self, folder);
     Membership membership = ports.membership().get();
-    if (membership.featureLevel() > FeatureLevel.OLDEST) {
+    if (membership.hasRaisedLevel()) {
       membership.members().stream()
           .filter(membership::isVoter)
           .forEach(voter -> record(voter, Roster.UNKNOWN_FOLDER));
@@ -188,7 +185,7 @@ public final class RosterKeeper {
    */
   public boolean admits(NodeId from, long senderFolder, Message message) {
     if (!takesPart) {
-      later(() -> overheard(from, senderFolder, message));
+      later(() -> overheard(from, message));
       return false; // Keeps K1.
     }
     Roster known = durable;
@@ -197,16 +194,6 @@ public final class RosterKeeper {
     }
     later(() -> record(from, senderFolder));
     return false; // Keeps K2.
-  }
-
-  /**
-   * A beat arrived. By K1, one that echoes a beat of this node or lists a report of it proves that
-   * the id has run. This is how a peer that keeps no roster tells.
-   */
-  public void received(NodeId from, Beat beat) {
-    if (!takesPart && (beat.echo() != null || beat.known().containsKey(self))) {
-      later(() -> refuseIfAsking(from));
-    }
   }
 
   /** A message of a peer's keeper arrived. */
@@ -254,7 +241,7 @@ public final class RosterKeeper {
     }
   }
 
-  private void overheard(NodeId from, long senderFolder, Message message) {
+  private void overheard(NodeId from, Message message) {
     FirstStart asking = firstStart;
     if (asking == null) {
       return;
@@ -262,21 +249,7 @@ public final class RosterKeeper {
     if (message instanceof Message.Heartbeat heartbeat && heartbeat.commitIndex() > 0) {
       throw refusedBy(from); // A leader announces only what the receiver has acknowledged.
     }
-    long now = ports.time().monotonicNanos();
-    if (senderFolder != Roster.UNKNOWN_FOLDER) {
-      asking.expect(from);
-    } else if (message instanceof Message.FromLeader) {
-      asking.ledWithoutRoster(from, now);
-    } else {
-      boolean isEmpty = message instanceof Message.PreVote(_, var last) && last.index() == 0;
-      asking.heardWithoutRoster(from, isEmpty, now);
-    }
-  }
-
-  private void refuseIfAsking(NodeId witness) {
-    if (firstStart != null) {
-      throw refusedBy(witness);
-    }
+    asking.expect(from);
   }
 
   private void asked(NodeId from, long senderFolder) {

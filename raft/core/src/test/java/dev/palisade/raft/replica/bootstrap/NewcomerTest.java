@@ -39,7 +39,7 @@ class NewcomerTest {
   @Test
   void aFounderSaysHowEachPeerDiffers() {
     Newcomer node = founder(EMPTY);
-    assertThat(decide(node, new Founding(DATA, N2), new Foreign("etcd 3.5.30"))).isEqualTo(WAIT);
+    assertThat(decide(node, new Founding(DATA, N2), Foreign.store("etcd 3.5.30"))).isEqualTo(WAIT);
     assertThat(node.obstacles())
         .containsExactly(
             "m2:2380 began with the data 'a', but this node with no data",
@@ -61,7 +61,7 @@ class NewcomerTest {
     Charter alone = new Charter(members(0, 0, 1), "token", "");
     for (PeerState third :
         List.of(
-            new Foreign("etcd 3.4.23"),
+            Foreign.store("etcd 3.4.23"),
             new Preparing(true),
             new Founding(DATA, new NodeId(3)),
             new Running(7, alone, alone.members(), List.of()))) {
@@ -340,11 +340,10 @@ class NewcomerTest {
     assertThat(node.obstacles()).contains("m2:2380 does not answer: wrong certificate");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void emptyFoundersWaitWhileTheThirdNameLeadsToOneOfThem(boolean isOlderRelease) {
+  @Test
+  void emptyFoundersWaitWhileTheThirdNameLeadsToOneOfThem() {
     Founding second = new Founding(EMPTY, N2);
-    Answer answer = isOlderRelease ? Answer.ofOlderRelease(second, "x:1") : from(2, second);
+    Answer answer = from(2, second);
     Newcomer node = replacing(new Founding(EMPTY, N1));
 
     assertThat(node.answered("m2:2380", answer)).isFalse();
@@ -388,14 +387,21 @@ class NewcomerTest {
     assertThat(node.state()).isEqualTo(new Founding(EMPTY, N1));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aRunningNodeThatTwoNamesLeadToCountsOnce(boolean isOlderRelease) {
+  @Test
+  void aFounderWaitsForAPeerThatIsTooOld() {
+    Newcomer node = founder(EMPTY);
+    assertThat(decide(node, new Founding(EMPTY, N2), Foreign.TOO_OLD)).isEqualTo(WAIT);
+    assertThat(afterAllPatience(node)).isEqualTo(WAIT);
+    assertThat(node.obstacles())
+        .anyMatch(each -> each.startsWith("m3:2380 runs a version that is too old"));
+  }
+
+  @Test
+  void aRunningNodeThatTwoNamesLeadToCountsOnce() {
     Membership five = members(1, 2, 3, 4, 5);
     Charter charter = new Charter(five, "token", "");
     Running state = new Running(7, charter, five, List.of(N2));
-    IntFunction<Answer> by =
-        host -> isOlderRelease ? Answer.ofOlderRelease(state, host + ":1") : from(host, state);
+    IntFunction<Answer> by = host -> from(host, state);
     Newcomer plain = founder(charter);
     Newcomer replacing = replacing(new Founding(charter, N1, 64, 0, 0));
     for (Newcomer node : List.of(plain, replacing)) {

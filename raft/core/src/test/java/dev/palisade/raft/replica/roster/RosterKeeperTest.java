@@ -9,16 +9,14 @@ import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
+import dev.palisade.raft.core.Heartbeats;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.log.FaultDisk;
 import dev.palisade.raft.log.Loss;
 import dev.palisade.raft.log.PowerLost;
 import dev.palisade.raft.log.RosterFile;
 import java.io.IOException;
 import java.util.List;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Every first start succeeds, and a node with an empty folder stops if a peer knows its id. */
@@ -313,9 +311,9 @@ class RosterKeeperTest {
   @Test
   void aMembersMessagesAreTakenOnlyOnceItsRecordIsDurable() throws IOException {
     nodes.startWithLog(1, USED_LOG);
-    assertThat(nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE)).isFalse();
+    assertThat(nodes.keeper(1).admits(TWO, 22, PRE_VOTE)).isFalse();
     nodes.runMillis(MOMENT);
-    assertThat(nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE)).isTrue();
+    assertThat(nodes.keeper(1).admits(TWO, 22, PRE_VOTE)).isTrue();
 
     nodes.mount(1, nodes.disk(1).afterPowerLoss(Loss.everything()));
     nodes.startWithLog(1, USED_LOG);
@@ -338,59 +336,33 @@ class RosterKeeperTest {
     nodes.startWithLog(1, new HardState(1, TWO));
     run(2, 3);
     assertThat(nodes.refused()).containsExactly(2);
-    assertThat(nodes.takingPart()).containsExactly(1, 3);
   }
 
   @Test
-  void aNodeThatLostOnlyItsRosterOrRunsAnOlderProgramIsStillAdmitted() throws IOException {
+  void aNodeThatLostOnlyItsRosterIsStillAdmitted() throws IOException {
     run(1, 2, 3);
     nodes.wipe(2);
     nodes.startWithLog(2, USED_LOG);
     nodes.runMillis(LONG);
     assertThat(admits(1, 2)).isTrue();
-    assertThat(nodes.keeper(1).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE)).isTrue();
   }
 
   @Test
-  void aNewNodeBeginsBesideALeaderWithoutARoster() throws IOException {
-    nodes.startWithSettings(4, ofVoters(7, 8, 9));
-    nodes.keeper(4).admits(ONE, Roster.UNKNOWN_FOLDER, new Message.Heartbeat(5, 0, 1));
-    nodes.keeper(4).received(ONE, beat(null, ONE));
-    nodes.runMillis(1_900);
-    assertThat(nodes.takingPart()).isEmpty();
-    nodes.runMillis(300);
-    assertThat(nodes.takingPart()).containsExactly(4);
-  }
-
-  @Test
-  void aNewNodeJoinsThoughOnlyTheLeaderKeepsARoster() throws IOException {
-    nodes.startWithLog(1, USED_LOG);
-    nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE);
-    nodes.keeper(1).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
-    nodes.startWithSettings(4, ofVoters(1, 2, 3));
-    nodes.runMillis(1_900);
-    assertThat(nodes.takingPart()).containsExactly(1);
-    nodes.runMillis(LONG);
-    assertThat(nodes.takingPart()).containsExactly(1, 4);
-  }
-
-  @Test
-  void aNewNodeFoundsAClusterWithPeersWithoutARoster() throws IOException {
-    nodes.start(2);
-    nodes.keeper(2).admits(ONE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
-    nodes.keeper(2).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
-    nodes.runMillis(LONG);
-    assertThat(nodes.takingPart()).containsExactly(2);
-  }
-
-  @Test
-  void peersWithoutARosterRevealAWipedNodeByHeartbeatsEchoesAndReports() throws IOException {
-    nodes.start(1, 2, 3);
-    nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, new Message.Heartbeat(5, 1, 1));
-    nodes.keeper(2).received(ONE, beat(new Beat.Echo(1, 0, 0, 0, 0), ONE));
-    nodes.keeper(3).received(ONE, beat(null, THREE));
+  void aLeaderThatAnnouncesACommitRevealsAWipedNode() throws IOException {
+    nodes.start(1);
+    nodes.keeper(1).admits(TWO, 22, Heartbeats.of(5, 1, 1));
     nodes.runMillis(MOMENT);
-    assertThat(nodes.refused()).containsExactly(1, 2, 3);
+    assertThat(nodes.refused()).containsExactly(1);
+  }
+
+  @Test
+  void nodesThatLostTheirRostersAlsoRefuseAFounderThatNeverStarted() throws IOException {
+    nodes.change(ofVoters(1, 2, 3).atFeatureLevel(FeatureLevel.BASELINE));
+    nodes.startWithLog(1, USED_LOG);
+    nodes.startWithLog(2, USED_LOG);
+    run(3);
+    assertThat(nodes.refused()).containsExactly(3);
+    assertThat(nodes.takingPart()).containsExactly(1, 2);
   }
 
   @Test
@@ -423,11 +395,5 @@ class RosterKeeperTest {
 
   private boolean admits(int at, int from) {
     return nodes.keeper(at).admits(new NodeId(from), nodes.keeper(from).folder(), PRE_VOTE);
-  }
-
-  private static Beat beat(Beat.@Nullable Echo echo, NodeId reportedBy) {
-    TreeMap<NodeId, Long> known = new TreeMap<>();
-    known.put(reportedBy, 1L);
-    return new Beat(1, 1, 0, 0, echo, known, List.of(), List.of());
   }
 }

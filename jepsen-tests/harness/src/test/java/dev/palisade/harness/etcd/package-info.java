@@ -1,4 +1,0 @@
-@NullMarked
-package dev.palisade.harness.etcd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.palisade.harness.internal.revision;
+
+import org.jspecify.annotations.NullMarked;

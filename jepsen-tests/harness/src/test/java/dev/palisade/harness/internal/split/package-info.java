@@ -1,0 +1,4 @@
+@NullMarked
+package dev.palisade.harness.internal.split;
+
+import org.jspecify.annotations.NullMarked;

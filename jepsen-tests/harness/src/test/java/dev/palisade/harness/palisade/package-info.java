@@ -1,4 +1,0 @@
-@NullMarked
-package dev.palisade.harness.palisade;
-
-import org.jspecify.annotations.NullMarked;

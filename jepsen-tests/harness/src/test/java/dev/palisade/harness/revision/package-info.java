@@ -1,4 +1,0 @@
-@NullMarked
-package dev.palisade.harness.revision;
-
-import org.jspecify.annotations.NullMarked;

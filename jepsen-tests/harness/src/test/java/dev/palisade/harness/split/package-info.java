@@ -1,4 +1,0 @@
-@NullMarked
-package dev.palisade.harness.split;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package dev.palisade.client.internal.engine;
+
+import dev.palisade.proto.kv.Member;
+import dev.palisade.proto.kv.StatusResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The addresses of the members: first those in the client's settings, then those that the members
+ * report. So the client still works after every node in its settings was replaced.
+ */
+final class KnownMembers {
+  /** How often the client asks the leader for the members. */
+  private static final long REFRESH_NANOS = 10_000_000_000L;
+
+  private final EngineSettings settings;
+  private final Timers timers;
+  private final Streams streams;
+  private List<String> named = List.of();
+  private long nextRefreshNanos;
+
+  KnownMembers(EngineSettings settings, Timers timers, Streams streams) {
+    this.settings = settings;
+    this.timers = timers;
+    this.streams = streams;
+    nextRefreshNanos = timers.nanoTime();
+  }
+
+  /** All known addresses. */
+  Set<String> endpoints() {
+    Set<String> all = new LinkedHashSet<>(named);
+    all.addAll(settings.endpoints());
+    return all;
+  }
+
+  /** A node reported these members; an empty list changes nothing. */
+  void named(Collection<String> endpoints) {
+    if (!endpoints.isEmpty()) {
+      named = List.copyOf(endpoints);
+    }
+  }
+
+  /** Asks this leader for the members, unless the client did so a short while ago. */
+  void refresh(String leader) {
+    long now = timers.nanoTime();
+    if (now - nextRefreshNanos < 0) {
+      return;
+    }
+    nextRefreshNanos = now + REFRESH_NANOS;
+    streams.askStatus(
+        leader,
+        Math.max(settings.connectMillis(), REFRESH_NANOS / 1_000_000),
+        new Streams.StatusListener() {
+          @Override
+          public void answered(StatusResponse status) {
+            named(endpoints(status));
+          }
+
+          @Override
+          public void failed(String reason) {
+            // The client will ask again, or finds another leader.
+          }
+        });
+  }
+
+  static List<String> endpoints(StatusResponse status) {
+    List<String> endpoints = new ArrayList<>();
+    for (Member member : status.getMembersList()) {
+      if (HostAndPort.isValid(member.getClientEndpoint())) {
+        endpoints.add(member.getClientEndpoint());
+      }
+    }
+    return endpoints;
+  }
+}
