@@ -39,8 +39,8 @@ class SavedSecretsIT {
     setPassword("secret \n");
     assertLogsIn("ann:secret \n");
     setPassword(MARK + "secret\r\n");
-    assertLogsIn("ann:secret", MARK + "ann:secret\r\n");
-    Files.writeString(folder.resolve("login"), "ann:secret \n");
+    assertLogsIn("ann:secret", MARK + "ann:secret \r\n");
+    Files.writeString(folder.resolve("login"), "ann:wrong \n");
     assertThat(Run.in(folder).palisade("get", "a", "--login=login", "--timeout=60s").err())
         .contains("password");
 

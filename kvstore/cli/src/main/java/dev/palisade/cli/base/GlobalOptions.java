@@ -139,8 +139,8 @@ public final class GlobalOptions {
     return Optional.ofNullable(chosen).filter(file -> !file.isEmpty()).map(environment::path);
   }
 
-  /** The token or NAME:PASSWORD to show. Spaces belong to a password, as in {@code auth add}. */
-  public Optional<String> login() {
+  /** As {@link #login}, with the spaces around it. */
+  Optional<String> loginLine() {
     Path file = loginFile().orElse(null);
     if (file == null) {
       return Optional.empty();
@@ -155,7 +155,7 @@ public final class GlobalOptions {
       throw new CommandFailed(
           ExitCode.USAGE, "--login " + file + " is empty; expected a token or NAME:PASSWORD");
     }
-    return Optional.of(first.contains(":") ? first.stripLeading() : first.strip());
+    return Optional.of(first);
   }
 
   /** Whether endpoints were named, by option or environment. */

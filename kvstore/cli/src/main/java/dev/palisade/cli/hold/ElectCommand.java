@@ -74,7 +74,8 @@ public final class ElectCommand implements Callable<Integer> {
     if (observe && candidate != null) {
       throw new IllegalArgumentException("give either a candidate or --observe");
     }
-    try (PalisadeClient client = Connection.open(options);
+    try (PalisadeClient client =
+            candidate == null ? Connection.open(options) : Standby.connect(options, () -> true);
         AtExit giveBack = new AtExit(client::close)) {
       if (candidate != null) {
         return campaign(client, candidate);

@@ -1,6 +1,5 @@
 package dev.palisade.cli.hold;
 
-import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.kv.FenceOptions;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -114,9 +114,10 @@ public final class LockCommand implements Callable<Integer> {
     }
     Detached detached = allowDetached ? Detached.ALLOWED : Detached.ENDED;
     try (GuardedCommand guarded = new GuardedCommand(options, ttl, detached)) {
-      try (PalisadeClient client = Connection.open(options);
+      long startNanos = System.nanoTime();
+      try (PalisadeClient client = Standby.connect(options, () -> waitsOn(startNanos));
           AtExit giveBack = new AtExit(() -> giveBack(guarded, client));
-          LockHandle held = acquire(client)) {
+          LockHandle held = acquire(client, startNanos)) {
         return guarded.run(command, variables(held, client), held);
       }
     }
@@ -128,11 +129,22 @@ public final class LockCommand implements Callable<Integer> {
     client.close();
   }
 
-  private LockHandle acquire(PalisadeClient client) {
+  /** How much longer to wait; empty for no limit. */
+  private Optional<Duration> waitLeft(long startNanos) {
+    return Optional.ofNullable(noWait ? Duration.ZERO : wait)
+        .map(limit -> limit.minusNanos(System.nanoTime() - startNanos))
+        .map(left -> left.isNegative() ? Duration.ZERO : left);
+  }
+
+  private boolean waitsOn(long startNanos) {
+    return waitLeft(startNanos).map(Duration::isPositive).orElse(true);
+  }
+
+  private LockHandle acquire(PalisadeClient client, long startNanos) {
     AcquireOptions how = AcquireOptions.ttl(ttl);
-    Duration limit = noWait ? Duration.ZERO : wait;
-    if (limit != null) {
-      how = how.wait(limit);
+    Optional<Duration> left = waitLeft(startNanos);
+    if (left.isPresent()) {
+      how = how.wait(left.get());
     } else {
       Standby.noteOutage(options, client, name, "; --wait sets a limit");
     }

@@ -59,7 +59,7 @@ public final class UnaryWorkload implements Workload {
         PlainChannel.to(
             leader(Connection.builder(options, endpoints), endpoints),
             options.tls(),
-            options.login()),
+            Connection.login(options, endpoints)),
         options.timeout());
   }
 
