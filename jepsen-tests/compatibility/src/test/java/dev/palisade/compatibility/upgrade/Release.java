@@ -12,6 +12,10 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,8 +69,8 @@ record Release(String name) {
       build(commit, home);
     }
     Path server = home.resolve("lib/palisade-cli-server.jar");
-    if (!Files.exists(server)) { // 0.1.0 has only the jar of the command, which names all others.
-      Files.copy(home.resolve("lib/palisade-cli.jar"), server);
+    if (!Files.exists(server)) {
+      nameAllJars(server);
     }
     return home;
   }
@@ -74,6 +78,18 @@ record Release(String name) {
   @Override
   public String toString() {
     return name;
+  }
+
+  /** A local cluster starts its nodes from one jar that names the others; 0.1.0 has none. */
+  private static void nameAllJars(Path jar) throws IOException {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    try (Stream<Path> jars = Files.list(jar.getParent())) {
+      String names =
+          jars.map(each -> each.getFileName().toString()).collect(Collectors.joining(" "));
+      manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, names);
+    }
+    new JarOutputStream(Files.newOutputStream(jar), manifest).close();
   }
 
   private String property() {

@@ -87,10 +87,11 @@ class StoppedUpgradeIT {
           .until(
               () -> Files.readString(cluster.processes().logFile(1)),
               log -> log.contains("too old") && log.contains(FeatureLevel.UPGRADE_STEPS));
-      assertThat(client.status(cluster.endpoint(1)).leader())
-          .as("the leader that it knows")
-          .isZero();
       client.put("beside", "yes");
+      assertThat(
+              eventually("its status").until(() -> client.status(cluster.endpoint(1)), _ -> true))
+          .as("the leader that it knows")
+          .returns(0, NodeStatus::leader);
 
       cluster.processes().stopAll();
       cluster.startAll(TODAY);
