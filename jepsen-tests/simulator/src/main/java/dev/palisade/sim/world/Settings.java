@@ -19,8 +19,7 @@ import java.util.List;
  * @param largeValueChance the probability that a client's put is large
  * @param snapshots when snapshots are taken; often
  * @param compareEveryNanos the time between two comparisons of the replicas' states
- * @param oldProgramChance the probability that a node's program supports only the oldest feature
- *     level
+ * @param oldProgramChance the probability that a node's program supports only the baseline
  * @param snapshotTurnNanos the mean delay before a node handles snapshots; long, so that much
  *     happens while one is fetched
  * @param limits the limits of messages and queues of a replica
