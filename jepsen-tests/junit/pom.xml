@@ -91,6 +91,7 @@
                 <resource>
                   <directory>../../kvstore/cli/target/lib</directory>
                   <includes>
+                    <include>tools/commons-io-*.jar</include>
                     <include>tools/palisade-checker-*.jar</include>
                     <include>tools/palisade-harness-*.jar</include>
                     <include>tools/palisade-test-commands-*.jar</include>
