@@ -59,8 +59,7 @@ class ClientsOfReleasesIT {
       KeyRange keys = KeyRange.prefix("k/");
       RangeQuery byValue = RangeQuery.over(keys).sortedBy(RangeQuery.SortBy.VALUE);
 
-      holdOrAreRefused(
-          level >= 4,
+      assertAllHold(
           () -> client.put("k/b", "", WriteOptions.none().keepingValue()).revision() > 0,
           () -> client.range(byValue).kvs().getFirst().value().asText().equals("first"),
           () -> !client.txn().ifEmpty(keys).thenDelete(keys).commit().succeeded(),
@@ -75,8 +74,7 @@ class ClientsOfReleasesIT {
               .thenDelete(keys);
       assertThatThrownBy(trial::commit).isInstanceOf(InvalidRequestException.class);
       long lease = client.leases().grantUnrenewed(PATIENCE);
-      holdOrAreRefused(
-          level >= 5,
+      assertAllHold(
           () -> client.leases().revokeFenced(lease, List.of(token)),
           () -> client.txn().ifFree("other").commit().succeeded(),
           () -> client.txn().then(TxnStep.checkFence("f")).commit().succeeded(),
@@ -87,16 +85,8 @@ class ClientsOfReleasesIT {
     }
   }
 
-  private static void holdOrAreRefused(boolean areKnown, BooleanSupplier... calls) {
-    for (BooleanSupplier call : calls) {
-      if (areKnown) {
-        assertThat(call.getAsBoolean()).isTrue();
-      } else {
-        assertThatThrownBy(call::getAsBoolean)
-            .isInstanceOf(InvalidRequestException.class)
-            .hasMessageContaining("older version");
-      }
-    }
+  private static void assertAllHold(BooleanSupplier... calls) {
+    assertThat(calls).allMatch(BooleanSupplier::getAsBoolean);
   }
 
   /** The launcher compiles the source of the program against the jars of the client. */

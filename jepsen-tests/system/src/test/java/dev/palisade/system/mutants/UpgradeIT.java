@@ -48,24 +48,27 @@ import org.junit.jupiter.api.parallel.Isolated;
 class UpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int NEWEST = FeatureLevel.newest();
+  private static final int BASELINE = FeatureLevel.BASELINE;
 
   private static final String REFUSAL =
       "the cluster runs at feature level "
           + NEWEST
-          + ", but this program knows only levels up to 1: run the"
+          + ", but this program knows only levels up to "
+          + BASELINE
+          + ": run the"
           + " version that this node ran before, or a newer one";
 
-  /** This program, if it knew only the oldest level. */
+  /** This program, if it knew only the baseline. */
   private static final Mutant OLDER =
       new Mutant(
           "older-program",
-          "Supports the oldest feature level only.",
+          "Supports the baseline only.",
           1,
           List.of(
               new Mutant.Edit(
                   "dev/palisade/raft/FeatureLevel.java",
                   "  private static final int NEWEST = " + NEWEST + ";",
-                  "  private static final int NEWEST = 1;")));
+                  "  private static final int NEWEST = " + BASELINE + ";")));
 
   @TempDir private Path folder = Path.of("");
 
@@ -90,11 +93,11 @@ class UpgradeIT {
       try (PalisadeClient client = connect(cluster).token(tokens.root()).build();
           PalisadeClient loader = connect(cluster).token(tokens.loader()).build()) {
         Future<Long> load = threads.submit(() -> putUntil(loader, stopping));
-        assertThat(levels(client, cluster)).containsExactly(1, 1, 1);
+        assertThat(levels(client, cluster)).containsOnly(BASELINE);
 
         System.setProperty(MutantHome.PROPERTY, MutantHome.original().toString());
         for (int node = 1; node <= 3; node++) {
-          assertThat(levels(client, cluster)).as("before node %d", node).containsOnly(1);
+          assertThat(levels(client, cluster)).as("before node %d", node).containsOnly(BASELINE);
           cluster.stop(node);
           cluster.start(node);
           awaitAll(client, cluster);
