@@ -2,7 +2,7 @@ package dev.palisade.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.checker.causal.Stamp;
+import dev.palisade.checker.internal.causal.Stamp;
 import dev.palisade.sim.fault.Profile;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,8 @@ package dev.palisade.checker.format;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.MalformedHistoryException;
 import dev.palisade.checker.history.Op;
+import dev.palisade.checker.internal.json.JsonReader;
+import dev.palisade.checker.internal.json.JsonText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +73,7 @@ public enum HistoryFormat {
    */
   public @Nullable Object parseValue(String text) {
     if (this == JSONL) {
-      return JsonReader.readOnly(text, 1);
+      return JsonText.parse(text, 1);
     }
     EdnReader edn = new EdnReader(new TextCursor(text, 1));
     Object value = edn.read();
@@ -128,7 +130,7 @@ public enum HistoryFormat {
   private void write(History history, int position, StringBuilder text) {
     switch (this) {
       case EDN, KV -> EdnWriter.event(OpFields.fields(history, position), text);
-      case JSONL -> text.append(JsonWriter.write(OpFields.fields(history, position)));
+      case JSONL -> text.append(JsonText.of(OpFields.fields(history, position)));
       case ETCD ->
           throw new UnsupportedOperationException(
               "histories cannot be written as an etcd log; use EDN or JSONL");
@@ -167,7 +169,7 @@ public enum HistoryFormat {
       String line, int number, boolean isLast, ProcessNumbers processes) {
     Object fields;
     try {
-      fields = JsonReader.readOnly(line, number);
+      fields = JsonText.parse(line, number);
     } catch (MalformedHistoryException torn) {
       if (isLast) {
         return Optional.empty();
@@ -226,7 +228,7 @@ public enum HistoryFormat {
       for (String line : text.lines().toList()) {
         number++;
         if (!line.isBlank()) {
-          add.accept(JsonReader.readOnly(line, number), number);
+          add.accept(JsonText.parse(line, number), number);
         }
       }
     }

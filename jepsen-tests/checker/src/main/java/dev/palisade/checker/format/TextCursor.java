@@ -6,7 +6,7 @@ import dev.palisade.checker.history.MalformedHistoryException;
 final class TextCursor {
   private static final char END = '\uffff';
 
-  static final int MOST_DEPTH = 200;
+  private static final int MOST_DEPTH = 200;
 
   private final String text;
   private int at;

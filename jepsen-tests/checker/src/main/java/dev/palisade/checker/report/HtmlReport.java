@@ -1,9 +1,9 @@
 package dev.palisade.checker.report;
 
 import dev.palisade.checker.Verdict;
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.checker.value.internal.Edn;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package dev.palisade.cli.chaos;
 
-import dev.palisade.checker.causal.HistoryStamps;
 import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Op;
+import dev.palisade.checker.internal.causal.HistoryStamps;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;

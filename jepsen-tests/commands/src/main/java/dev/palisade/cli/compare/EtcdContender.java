@@ -3,7 +3,7 @@ package dev.palisade.cli.compare;
 import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.rig.ClusterSetup;
 import dev.palisade.cli.rig.TemporaryFolder;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

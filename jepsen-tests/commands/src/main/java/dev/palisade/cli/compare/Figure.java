@@ -1,7 +1,7 @@
 package dev.palisade.cli.compare;
 
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.MalformedHistoryException;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.cli.output.Json;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.palisade.cli.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.harness.fault.Fault;

@@ -2,7 +2,7 @@ package dev.palisade.cli.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.palisade.harness.cluster;
 
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.harness.net.Commands;
 import dev.palisade.harness.net.NetException;
-import dev.palisade.harness.net.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

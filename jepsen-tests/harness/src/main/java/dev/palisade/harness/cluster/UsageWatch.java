@@ -1,6 +1,6 @@
 package dev.palisade.harness.cluster;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.palisade.harness.fault;
 
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterException;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.palisade.harness.fault;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.net.Link;
 import dev.palisade.harness.verdict.CheckResult;
 import java.io.BufferedWriter;

@@ -1,7 +1,7 @@
 package dev.palisade.harness.interpret;
 
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.Op;
+import dev.palisade.checker.internal.json.JsonText;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

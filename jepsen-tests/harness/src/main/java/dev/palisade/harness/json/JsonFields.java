@@ -1,6 +1,6 @@
 package dev.palisade.harness.json;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.palisade.harness.net;
 
+import dev.palisade.harness.internal.programs.Programs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.palisade.harness.run;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.json.JsonFields;
 import dev.palisade.harness.verdict.CheckResult;

@@ -1,10 +1,10 @@
 package dev.palisade.harness.run;
 
 import dev.palisade.checker.format.HistoryFormat;
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.MalformedHistoryException;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.cluster.SplitBrainRule;
 import dev.palisade.harness.internal.split.SplitBrain;
 import dev.palisade.harness.json.JsonFields;

@@ -1,7 +1,7 @@
 package dev.palisade.harness.run;
 
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.MalformedHistoryException;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.cluster.SplitBrainRule;
 import dev.palisade.harness.fault.FaultPlan.NotRun;
 import dev.palisade.harness.json.JsonFields;

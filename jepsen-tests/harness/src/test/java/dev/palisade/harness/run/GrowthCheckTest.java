@@ -6,7 +6,7 @@ import static dev.palisade.harness.verdict.CheckResult.Outcome.VERIFIED;
 import static dev.palisade.harness.verdict.CheckResult.Outcome.VIOLATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.cluster.Resource;
 import dev.palisade.harness.verdict.CheckResult;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.palisade.sim.oracle;
 
-import dev.palisade.raft.FeatureLevel;
-
 /** Keeps {@link Oracle#REVISION_JUMP} across all clusters of a run. Not thread-safe. */
 public final class RestoredRevisions {
   private static final long FIFTEEN_DIGITS = 100_000_000_000_000L;
@@ -10,10 +8,10 @@ public final class RestoredRevisions {
   private long highestOfEarlierClusters;
   private boolean isLarge;
 
-  /** A new cluster starts from a backup with this feature level and revision. */
-  public void restored(int featureLevel, long revision) {
+  /** A new cluster starts from a backup with this revision. */
+  public void restored(long revision) {
     highestOfEarlierClusters = highest;
-    isLarge = featureLevel < FeatureLevel.ONE_HISTORY || revision >= FIFTEEN_DIGITS;
+    isLarge = revision >= FIFTEEN_DIGITS;
   }
 
   /** A replica of the current cluster has applied entries, and is at this revision. */

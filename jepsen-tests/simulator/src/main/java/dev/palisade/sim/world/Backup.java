@@ -3,9 +3,7 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
-import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.MemoryStore;
-import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
@@ -20,7 +18,6 @@ import java.io.UncheckedIOException;
 public final class Backup {
   private final byte[] image;
   private final EntryId applied;
-  private final int featureLevel;
   private final long revision;
 
   /** Copies a state that the cluster has, or had. */
@@ -33,9 +30,6 @@ public final class Backup {
     StateSummary summary = StateSummary.of(state);
     applied = summary.applied();
     revision = summary.revision();
-    MembershipRow membership = new MembershipRow(new StateHash(0, 0));
-    membership.load(state);
-    featureLevel = membership.rules().level();
   }
 
   /** Copies the state of this node. */
@@ -65,7 +59,7 @@ public final class Backup {
     world.trace().note("the cluster is restored from a backup of " + applied);
     world.begun().forEach(SimNode::kill);
     world.replaceCluster(applied);
-    world.revisions().restored(featureLevel, revision);
+    world.revisions().restored(revision);
     for (SimNode node : world.begun()) {
       try {
         replaceData(world, node);

@@ -1,6 +1,6 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.checker.causal.Stamp;
+import dev.palisade.checker.internal.causal.Stamp;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.raft.EntryId;

@@ -16,7 +16,7 @@ import dev.palisade.client.FenceToken;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.local.FreePorts;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.palisade.system.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.proto.etcd.RangeRequest;
 import java.io.IOException;

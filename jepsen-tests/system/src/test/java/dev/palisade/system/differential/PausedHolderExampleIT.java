@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.palisade.system.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;

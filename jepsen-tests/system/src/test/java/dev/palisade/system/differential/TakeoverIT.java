@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import dev.palisade.cli.local.FreePorts;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.LeaseLeasesRequest;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.palisade.harness.cluster.FailingCalls;
 import dev.palisade.harness.cluster.Libraries;
 import dev.palisade.harness.cluster.Preload;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

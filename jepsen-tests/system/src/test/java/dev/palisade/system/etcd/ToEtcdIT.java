@@ -15,7 +15,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.kv.migration.database.EtcdDatabase;
 import dev.palisade.system.ProcessCluster;
 import dev.palisade.system.differential.RealEtcd;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.palisade.cli.Palisade;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -12,7 +12,7 @@ import dev.palisade.client.KeyRange;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.internal.programs.Programs;
 import dev.palisade.internal.tls.TlsFolder;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.etcd.auth.AuthError;

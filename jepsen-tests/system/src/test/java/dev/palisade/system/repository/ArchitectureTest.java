@@ -402,7 +402,7 @@ class ArchitectureTest {
           ARCHIVE,
           SHIP,
           ROLLBACK,
-          "dev.palisade.checker.causal",
+          "dev.palisade.checker.internal.causal",
           "dev.palisade.client");
 
   @ArchTest static final ArchRule theCheckerImportsNothing = room(CHECKER, CHECKER);

@@ -1,7 +1,7 @@
 package dev.palisade.harness.internal.etcd;
 
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.MalformedHistoryException;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.net.Address;
 import java.io.IOException;

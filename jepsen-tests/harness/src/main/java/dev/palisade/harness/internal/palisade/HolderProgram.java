@@ -1,7 +1,7 @@
 package dev.palisade.harness.internal.palisade;
 
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.OpType;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.client.Completion;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.client.UnknownOutcome;

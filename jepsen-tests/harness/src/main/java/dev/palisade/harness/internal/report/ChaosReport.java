@@ -1,7 +1,7 @@
 package dev.palisade.harness.internal.report;
 
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.MalformedHistoryException;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.json.JsonFields;
 import dev.palisade.harness.json.JsonLines;
 import java.io.IOException;

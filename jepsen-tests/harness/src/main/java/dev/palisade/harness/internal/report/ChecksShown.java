@@ -1,11 +1,11 @@
 package dev.palisade.harness.internal.report;
 
 import dev.palisade.checker.format.HistoryFormat;
-import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.MalformedHistoryException;
 import dev.palisade.checker.history.Op;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.json.JsonFields;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.palisade.harness.internal.report;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.harness.json.JsonFields;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.palisade.harness.internal.report;
 
-import dev.palisade.checker.format.JsonText;
+import dev.palisade.checker.internal.json.JsonText;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

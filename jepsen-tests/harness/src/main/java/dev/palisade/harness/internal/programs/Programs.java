@@ -1,4 +1,4 @@
-package dev.palisade.harness.net;
+package dev.palisade.harness.internal.programs;
 
 import java.io.File;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.palisade.checker.format;
+package dev.palisade.checker.internal.json;
 
 import dev.palisade.checker.value.Keyword;
 import dev.palisade.checker.value.Tagged;

@@ -3,6 +3,6 @@
  * harness. They never decide anything. Imports the history. {@code StampTest} shows it best.
  */
 @NullMarked
-package dev.palisade.checker.causal;
+package dev.palisade.checker.internal.causal;
 
 import org.jspecify.annotations.NullMarked;

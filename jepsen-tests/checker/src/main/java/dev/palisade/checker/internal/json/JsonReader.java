@@ -1,4 +1,4 @@
-package dev.palisade.checker.format;
+package dev.palisade.checker.internal.json;
 
 import dev.palisade.checker.history.MalformedHistoryException;
 import dev.palisade.checker.value.Exact;
@@ -23,14 +23,16 @@ import tools.jackson.core.json.JsonReadFeature;
  * number: {@code 1}, {@code 1.0} and {@code 1e0} are equal. {@code NaN} and {@code Infinity} are
  * accepted, because some tools write them. Not thread-safe.
  */
-final class JsonReader {
+public final class JsonReader {
+  private static final int MOST_DEPTH = 200;
+
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
           .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
           .streamReadConstraints(
               StreamReadConstraints.builder()
-                  .maxNestingDepth(TextCursor.MOST_DEPTH)
+                  .maxNestingDepth(MOST_DEPTH)
                   .maxNumberLength(Integer.MAX_VALUE)
                   .maxNameLength(Integer.MAX_VALUE)
                   .maxStringLength(Integer.MAX_VALUE)
@@ -60,7 +62,7 @@ final class JsonReader {
   }
 
   /** Passes each element of the array that is the whole text to the action, with its line. */
-  static void readElements(String text, ObjIntConsumer<@Nullable Object> action) {
+  public static void readElements(String text, ObjIntConsumer<@Nullable Object> action) {
     parse(
         text,
         1,
@@ -73,7 +75,7 @@ final class JsonReader {
   }
 
   /** Passes each value of the text to the action, with the line on which it begins. */
-  static void readValues(String text, ObjIntConsumer<@Nullable Object> action) {
+  public static void readValues(String text, ObjIntConsumer<@Nullable Object> action) {
     parse(
         text,
         1,

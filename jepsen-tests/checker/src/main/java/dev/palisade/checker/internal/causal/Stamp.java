@@ -1,4 +1,4 @@
-package dev.palisade.checker.causal;
+package dev.palisade.checker.internal.causal;
 
 import java.util.ArrayList;
 import java.util.Collections;

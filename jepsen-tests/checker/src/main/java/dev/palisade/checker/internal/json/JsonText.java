@@ -1,4 +1,4 @@
-package dev.palisade.checker.format;
+package dev.palisade.checker.internal.json;
 
 import dev.palisade.checker.history.MalformedHistoryException;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.palisade.checker.causal;
+package dev.palisade.checker.internal.causal;
 
 import dev.palisade.checker.history.OpType;
 import java.util.Arrays;

@@ -1,5 +1,9 @@
-package dev.palisade.checker.history;
+package dev.palisade.checker.history.internal;
 
+import dev.palisade.checker.history.History;
+import dev.palisade.checker.history.NotUnderstoodException;
+import dev.palisade.checker.history.Op;
+import dev.palisade.checker.history.OpType;
 import dev.palisade.checker.value.Tagged;
 import dev.palisade.checker.value.internal.Edn;
 import java.util.Arrays;

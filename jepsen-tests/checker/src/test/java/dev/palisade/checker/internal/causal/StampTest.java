@@ -1,4 +1,4 @@
-package dev.palisade.checker.causal;
+package dev.palisade.checker.internal.causal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
