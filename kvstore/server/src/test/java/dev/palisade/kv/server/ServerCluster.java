@@ -68,8 +68,8 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   /**
-   * @param absent further voters, from id 4 on, that never start; the cluster stays at feature
-   *     level 1, as one that an older release has founded without them
+   * @param absent further voters, from id 4 on, that never start; the cluster serves at the
+   *     baseline, as one that an older release has founded without them
    */
   public ServerCluster(Path directory, Map<String, String> settings, int absent)
       throws IOException {

@@ -43,7 +43,7 @@ class MembershipDefectTest {
   }
 
   @Test
-  void anEvictionNeedsLevelThreeAndTheRemovalOfItsNode() {
+  void anEvictionNeedsTheRemovalOfItsNode() {
     Membership now = withLearners(nodes(4, 4));
     Eviction eviction = Eviction.decided(new NodeId(4), "it hangs");
     Membership without = Membership.ofVoters(THREE).with(eviction);

@@ -90,12 +90,12 @@ class EvictionHookTest {
       NodeId dead = cluster.follower();
       awaitNewestLevel(cluster);
       announce(cluster, dead);
-      for (var refused : List.of(eviction(dead), removalOfAnOldProgram(dead))) {
+      for (var refused : List.of(eviction(dead), removal(dead))) {
         assertThatThrownBy(() -> change(cluster, refused.addPromote(9)))
             .hasMessageContaining("n9 is not a member");
       }
 
-      change(cluster, removalOfAnOldProgram(dead));
+      change(cluster, removal(dead));
 
       assertThat(evictions(cluster)).isEmpty();
     }
@@ -109,24 +109,9 @@ class EvictionHookTest {
       awaitNewestLevel(cluster);
       announce(cluster, removed);
 
-      change(cluster, removalOfAnOldProgram(removed).setEvict(0));
+      change(cluster, removal(removed));
 
       assertThat(evictions(cluster)).isEmpty();
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void anOldProgramStillEvictsAndReadsTheAnswerFromTheKey() throws Exception {
-    try (ServerCluster cluster = recordingCalls(0)) {
-      NodeId evicted = cluster.follower();
-      awaitNewestLevel(cluster);
-      announce(cluster, evicted);
-
-      change(cluster, removalOfAnOldProgram(evicted));
-
-      await("the answer", () -> state(cluster, evicted).startsWith("answered with exit code 0"));
-      assertThat(calls()).containsExactly(evicted.value() + " it hangs");
     }
   }
 
@@ -154,17 +139,14 @@ class EvictionHookTest {
 
   @Test
   @Tag("slow")
-  void belowLevelThreeTheLeaderEvictsOthersButNotItself() throws Exception {
+  void aFounderThatNeverRanIsEvicted() throws Exception {
     try (ServerCluster cluster = recordingCalls(1)) {
       NodeId absent = new NodeId(4);
-      assertThatThrownBy(() -> change(cluster, eviction(cluster.leader())))
-          .hasMessageContaining("hand leadership over first");
 
       change(cluster, eviction(absent));
 
       await("the record of the answer", () -> isStopped(cluster, absent));
       assertThat(calls()).containsExactly("4 it hangs");
-      assertThat(membership(cluster).evictions()).isEmpty();
     }
   }
 
@@ -191,10 +173,10 @@ class EvictionHookTest {
   }
 
   private static ChangeMembershipRequest.Builder eviction(NodeId node) {
-    return removalOfAnOldProgram(node).setEvict(node.value()).setReason("it hangs");
+    return removal(node).setEvict(node.value()).setReason("it hangs");
   }
 
-  private static ChangeMembershipRequest.Builder removalOfAnOldProgram(NodeId node) {
+  private static ChangeMembershipRequest.Builder removal(NodeId node) {
     return ChangeMembershipRequest.newBuilder().addRemove(node.value());
   }
 
