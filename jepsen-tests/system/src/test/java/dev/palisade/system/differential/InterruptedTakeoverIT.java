@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.harness.internal.programs.Programs;
+import dev.palisade.internal.processes.Signal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -133,20 +134,17 @@ class InterruptedTakeoverIT {
   }
 
   private void fillUntilAMemberFails(Path disk) throws IOException {
-    byte[] zeros = new byte[1 << 20];
     try (OutputStream filler = Files.newOutputStream(disk.resolve("filler"))) {
+      // On a busy machine, running members would finish their move before the disk is full.
+      members.forEach(each -> each.signal(Signal.STOP));
+      fill(filler);
+      members.forEach(each -> each.signal(Signal.CONT));
       await()
           .atMost(Duration.ofMinutes(3))
           .pollDelay(Duration.ZERO)
           .until(
               () -> {
-                assertThatThrownBy(
-                        () -> {
-                          for (int i = 0; i < 400; i++) {
-                            filler.write(zeros);
-                          }
-                        })
-                    .isInstanceOf(IOException.class);
+                fill(filler);
                 return hasNode(disk) || members.stream().anyMatch(Member::hasExited);
               });
     }
@@ -159,6 +157,17 @@ class InterruptedTakeoverIT {
             .doesNotExist();
       }
     }
+  }
+
+  private static void fill(OutputStream filler) {
+    byte[] zeros = new byte[1 << 20];
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 400; i++) {
+                filler.write(zeros);
+              }
+            })
+        .isInstanceOf(IOException.class);
   }
 
   private void tryTheWayBack() throws Exception {

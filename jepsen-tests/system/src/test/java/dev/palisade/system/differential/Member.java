@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.palisade.harness.internal.programs.Programs;
+import dev.palisade.internal.processes.ProcessIdentity;
+import dev.palisade.internal.processes.Signal;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.proto.etcd.RangeRequest;
 import java.io.IOException;
@@ -140,6 +142,10 @@ final class Member implements AutoCloseable {
   String failure() throws Exception {
     assertThat(exitCode()).as(log()).isNotZero();
     return log();
+  }
+
+  void signal(Signal signal) {
+    ProcessIdentity.of(running()).signal(signal);
   }
 
   /** Sends SIGTERM, and waits. */
