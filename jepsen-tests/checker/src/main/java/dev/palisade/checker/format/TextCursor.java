@@ -1,12 +1,11 @@
 package dev.palisade.checker.format;
 
 import dev.palisade.checker.history.MalformedHistoryException;
+import dev.palisade.checker.internal.json.JsonReader;
 
 /** A position in a text, with its line number. Not thread-safe. */
 final class TextCursor {
   private static final char END = '\uffff';
-
-  private static final int MOST_DEPTH = 200;
 
   private final String text;
   private int at;
@@ -78,8 +77,8 @@ final class TextCursor {
 
   /** A nested value starts. */
   void enter() {
-    if (++depth > MOST_DEPTH) {
-      throw malformed("values are nested deeper than " + MOST_DEPTH);
+    if (++depth > JsonReader.MAX_DEPTH) {
+      throw malformed("values are nested deeper than " + JsonReader.MAX_DEPTH);
     }
   }
 

@@ -24,7 +24,8 @@ import tools.jackson.core.json.JsonReadFeature;
  * accepted, because some tools write them. Not thread-safe.
  */
 public final class JsonReader {
-  private static final int MOST_DEPTH = 200;
+  /** How deeply the values of a history may be nested, in every format. */
+  public static final int MAX_DEPTH = 200;
 
   private static final JsonFactory JSON =
       JsonFactory.builder()
@@ -32,7 +33,7 @@ public final class JsonReader {
           .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
           .streamReadConstraints(
               StreamReadConstraints.builder()
-                  .maxNestingDepth(MOST_DEPTH)
+                  .maxNestingDepth(MAX_DEPTH)
                   .maxNumberLength(Integer.MAX_VALUE)
                   .maxNameLength(Integer.MAX_VALUE)
                   .maxStringLength(Integer.MAX_VALUE)
