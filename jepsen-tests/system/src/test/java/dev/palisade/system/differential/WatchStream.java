@@ -3,6 +3,7 @@ package dev.palisade.system.differential;
 import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.proto.etcd.WatchResponse;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ final class WatchStream implements AutoCloseable {
 
   private final BlockingQueue<Answer> inbox = new LinkedBlockingQueue<>();
   private final Endpoint.Sender sender;
+  private final Duration patience;
   private final Queue<Answer> replies = new ArrayDeque<>();
   private final Map<Long, List<Event>> events = new HashMap<>();
 
@@ -34,6 +36,11 @@ final class WatchStream implements AutoCloseable {
   private boolean hasFailed;
 
   WatchStream(Endpoint endpoint) {
+    this(endpoint, Endpoint.PATIENCE);
+  }
+
+  WatchStream(Endpoint endpoint, Duration patience) {
+    this.patience = patience;
     sender = endpoint.watch(inbox::add);
   }
 
@@ -98,7 +105,7 @@ final class WatchStream implements AutoCloseable {
 
   private @Nullable Answer poll() {
     try {
-      return inbox.poll(Endpoint.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return inbox.poll(patience.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -14,6 +14,7 @@ import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.WatchRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -25,6 +26,9 @@ final class WideRequests {
   private static final int PUTS_AT_ONCE = 120;
   private static final long LEASE = 77;
   private static final String ALL = "key: 'wide/' range_end: 'wide0'";
+
+  /** etcd 3.4 needs seconds for the previous values of a wide deletion, even on an idle machine. */
+  private static final Duration PATIENCE_WITH_ETCD = Duration.ofMinutes(5);
 
   private final Endpoint etcd;
   private final Endpoint other;
@@ -90,13 +94,14 @@ final class WideRequests {
         parse(
             "create_request {" + ALL + " prev_kv: true fragment: " + inFragments + "}",
             WatchRequest.class);
-    try (WatchStream expected = new WatchStream(etcd);
+    try (WatchStream expected = new WatchStream(etcd, PATIENCE_WITH_ETCD);
         WatchStream actual = new WatchStream(other)) {
       expected.ask(create);
       actual.ask(create);
       long revision = send(deletion);
       List<Event> events = expected.takeEvents(0, revision);
 
+      assertThat(expected.takeBrokenRules()).as("the stream of etcd").isEmpty();
       assertThat(events.size()).isGreaterThan(10_000);
       requireEqual(
           "the events of " + Answer.text(deletion), events, actual.takeEvents(0, revision));
