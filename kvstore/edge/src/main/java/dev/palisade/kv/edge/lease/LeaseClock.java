@@ -44,6 +44,9 @@ final class LeaseClock {
    */
   private static final int SILENT_TERMS = 4;
 
+  /** The most time of a long lease that a change of leader gives back. */
+  private static final long MOST_UNNOTED_MILLIS = 50_000;
+
   /** When a leader first notes how long an inherited lease lives. */
   private static final long FIRST_NOTE_MILLIS = 1_000;
 
@@ -361,7 +364,7 @@ final class LeaseClock {
   /**
    * The remaining time at which the next checkpoint is due; 0 if there is none before the end. The
    * one after half of the time keeps later leaders from restarting the full time. The one after two
-   * thirds lets locks skip the client if it waits.
+   * thirds lets locks skip the client if it waits. A long lease gets one at least every 50 s.
    *
    * <p>While writes are slow, a client that lived in this term gets none: its next renewal would
    * have to go through the log, and the answer might come too late.
@@ -372,7 +375,9 @@ final class LeaseClock {
         && slowWriteNanos > nanos(lease.ttlMillis()) / WRITES_IN_A_TTL) {
       return 0;
     }
-    return Math.max(nextNoteMillis(timer, lease), regularNoteMillis(state, lease));
+    long latestMillis = lease.remainingMillis() - MOST_UNNOTED_MILLIS;
+    return Math.max(
+        latestMillis, Math.max(nextNoteMillis(timer, lease), regularNoteMillis(state, lease)));
   }
 
   /**

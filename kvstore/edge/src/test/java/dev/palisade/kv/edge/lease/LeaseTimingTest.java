@@ -51,6 +51,22 @@ class LeaseTimingTest {
   }
 
   @Test
+  void eachChangeOfLeaderGivesALongLeaseLessThanAMinuteMore() {
+    long lease = grant(1_800_000);
+    for (long changeMillis : new long[] {849_000, 1_299_000, 1_700_000}) {
+      passTo(changeMillis);
+      long leftMillis = clock.remainingMillis(view(lease), nanos());
+      assertThat(view(lease).remainingMillis() - leftMillis).isBetween(0L, 50_000L);
+      term++;
+    }
+
+    passTo(1_950_000);
+
+    assertThat(state.lease(lease)).isNull();
+    assertThat(written).hasSizeLessThan(70);
+  }
+
+  @Test
   void leasesEndInTheOrderOfTheirDeadlinesAndShortOnesWithoutANote() {
     grant(1_999);
     grant(500);
