@@ -25,7 +25,9 @@ public final class SimulatedClient {
             platform,
             // Without watches, the waiter of an etcd lock asks again after a pause.
             (_, _, _, atMost, then) ->
-                platform.after(Math.min(atMost.toMillis(), WatchedDeletions.POLL_MILLIS), then));
+                platform.after(
+                    Math.min(atMost.toMillis(), WatchedDeletions.POLL_MILLIS),
+                    () -> then.accept(false)));
   }
 
   public Leases leases() {

@@ -15,6 +15,7 @@ import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.KeyValue;
+import dev.palisade.client.LockBusyException;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
@@ -181,6 +182,25 @@ class EtcdLockFromJavaTest {
           .failsWithin(PATIENCE)
           .withThrowableOfType(ExecutionException.class);
       mayReturn.complete(true);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aWaiterKeepsItsKeyThroughALongWait() {
+    try (LockHandle held = client.locks().acquire("slow", ETCD.holder("a"))) {
+      CompletableFuture<LockHandle> next = client.locks().acquireAsync(held.name(), ETCD);
+      await().atMost(PATIENCE).until(() -> queue("slow").size() == 2);
+      long ticket = queue("slow").getLast().createRevision();
+
+      assertThatExceptionOfType(LockBusyException.class)
+          .isThrownBy(() -> client.locks().acquire("slow", ETCD.wait(Duration.ofSeconds(5))))
+          .withMessageContaining("'a'");
+
+      client.leases().revoke(held.lease());
+      try (LockHandle second = next.join()) {
+        assertThat(second.token().token()).isEqualTo(ticket);
+      }
     }
   }
 

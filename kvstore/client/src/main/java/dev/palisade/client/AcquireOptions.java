@@ -30,6 +30,9 @@ public final class AcquireOptions {
           new Share(LockMode.EXCLUSIVE, 0, 0, false),
           Probes.NONE);
 
+  /** A longer wait is the same for every program, and would overflow as nanoseconds. */
+  private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+
   private final Duration ttl;
   private final @Nullable Duration wait;
   private final String holder;
@@ -75,7 +78,8 @@ public final class AcquireOptions {
     if (wait.isNegative()) {
       throw new IllegalArgumentException("the time to wait must not be negative, was " + wait);
     }
-    return new AcquireOptions(ttl, wait, holder, share, probes);
+    Duration limit = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
+    return new AcquireOptions(ttl, limit, holder, share, probes);
   }
 
   /** Waits without a limit. */
@@ -121,6 +125,15 @@ public final class AcquireOptions {
    */
   public AcquireOptions etcd() {
     return new AcquireOptions(ttl, wait, holder, new Share(share.mode(), 0, 0, true), probes);
+  }
+
+  boolean isExclusive() {
+    return share.mode() == LockMode.EXCLUSIVE;
+  }
+
+  /** Whether a holder with these options has all that the others ask for. */
+  boolean covers(AcquireOptions others) {
+    return share.equals(others.share) || (isExclusive() && isEtcd() == others.isEtcd());
   }
 
   boolean isEtcd() {

@@ -1,15 +1,13 @@
 package dev.palisade.client;
 
 import dev.palisade.client.internal.engine.EngineThread;
+import dev.palisade.client.internal.transport.SharedThreads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +49,7 @@ final class CallbackWatch {
   /** The callback that the engine's thread is in. */
   private volatile @Nullable Visit visit;
 
-  // Only the looking thread uses these.
+  // Only a look uses these.
   private Set<Awaited> suspects = Set.of();
   private @Nullable Visit lastSeen;
   private int looksAtIt;
@@ -60,29 +58,8 @@ final class CallbackWatch {
   private static final class Visit {
     final Thread thread = Thread.currentThread();
 
-    /** Only the looking thread uses it. */
+    /** Only a look uses it. */
     boolean isReported;
-  }
-
-  /** The threads of all clients; they end when they are idle. */
-  private static final class Threads {
-    /** Runs no code of the application, not even its handlers of the log. */
-    static final ScheduledThreadPoolExecutor LOOKS =
-        new ScheduledThreadPoolExecutor(1, Threads::daemon);
-
-    /** The callback of an overdue call may block too; then the next look takes another thread. */
-    static final Executor HELPERS = Executors.newCachedThreadPool(Threads::daemon);
-
-    static {
-      LOOKS.setKeepAliveTime(10, TimeUnit.SECONDS);
-      LOOKS.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread daemon(Runnable task) {
-      Thread thread = new Thread(task, "palisade-deadlines");
-      thread.setDaemon(true);
-      return thread;
-    }
   }
 
   CallbackWatch(@Nullable EngineThread engine) {
@@ -136,11 +113,12 @@ final class CallbackWatch {
 
   private void lookSoon() {
     if (!willLook.get() && willLook.compareAndSet(false, true)) {
-      var unused = Threads.LOOKS.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      SharedThreads.get().after(LOOK_MILLIS, this::look);
     }
   }
 
-  private void look() {
+  /** Runs no code of the application, not even its handlers of the log: that may block too. */
+  private synchronized void look() {
     willLook.set(false);
     Visit now = visit;
     looksAtIt = now != null && now == lastSeen ? looksAtIt + 1 : 0;
@@ -149,7 +127,7 @@ final class CallbackWatch {
       CallbackStack stack = CallbackStack.of(now.thread);
       if (stack.callback().isPresent() || looksAtIt >= LOOKS_UNTIL_REPORTED) {
         now.isReported = true;
-        Threads.HELPERS.execute(() -> warnOfEngine(stack));
+        SharedThreads.get().callBack(() -> warnOfEngine(stack));
       }
     }
     List<Awaited> stuck =
@@ -172,8 +150,8 @@ final class CallbackWatch {
     late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - now));
     CallbackStack stack = blocking == null ? null : CallbackStack.of(blocking.thread);
     String why = stack == null ? HELD_UP : blocksTheClient(stack);
-    Threads.HELPERS.execute(() -> late.forEach(call -> call.endLate(why)));
-    Threads.HELPERS.execute(stack == null ? this::warnOfExecutor : () -> warnOfEngine(stack));
+    SharedThreads.get().callBack(() -> late.forEach(call -> call.endLate(why)));
+    SharedThreads.get().callBack(stack == null ? this::warnOfExecutor : () -> warnOfEngine(stack));
   }
 
   private static String blocksTheClient(CallbackStack stack) {

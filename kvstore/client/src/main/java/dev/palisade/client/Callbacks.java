@@ -51,7 +51,12 @@ final class Callbacks {
     Long last = WARNED.get(text);
     if (last == null || now - last >= REPEAT_NANOS) {
       WARNED.put(text, now);
-      System.getLogger(PalisadeClient.class.getName()).log(Level.WARNING, text, evidence);
+      log().log(Level.WARNING, text, evidence);
     }
+  }
+
+  /** The client's log. */
+  static System.Logger log() {
+    return System.getLogger(PalisadeClient.class.getName());
   }
 }

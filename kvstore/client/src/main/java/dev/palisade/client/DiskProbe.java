@@ -31,7 +31,7 @@ public final class DiskProbe implements LeaseProbe, AutoCloseable {
    */
   public DiskProbe(Path folder, Duration limit) {
     file = folder.resolve(".palisade-probe-" + ProcessHandle.current().pid() + "-" + id());
-    limitNanos = limit.toNanos();
+    limitNanos = TimeUnit.NANOSECONDS.convert(limit);
     Thread writer = new Thread(this::writeUntilClosed, "palisade-disk-probe");
     writer.setDaemon(true);
     writer.start();

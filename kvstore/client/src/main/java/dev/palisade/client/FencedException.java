@@ -4,7 +4,7 @@ package dev.palisade.client;
  * A fencing token of the write is not live, or another client holds the fence. Stop writing on
  * behalf of this grant. {@link #state} says who holds the fence now.
  */
-public final class FencedException extends RefusedException {
+public sealed class FencedException extends RefusedException permits LockBusyException {
   private static final long serialVersionUID = 1L;
 
   /** Why a token was refused. */

@@ -1,14 +1,18 @@
 package dev.palisade.client;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.palisade.client.ThreadHolds.Hold;
+import dev.palisade.client.ThreadHolds.TurnWait;
+import dev.palisade.client.ThreadHolds.Use;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,39 +27,30 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Unlike a lock in memory, it can be lost: give the token to every write. If its thread ends
- * without unlocking, the lock is released.
+ * <p>Unlike a lock in memory, it can be lost: give the token to every write. A lost lock keeps no
+ * thread out. Its thread learns of the loss from {@link #isHeldByCurrentThread}, or else from a
+ * {@link LeaseLostException} of its next attempt to lock; after that, it can take the lock again.
+ * If a thread ends without unlocking, the lock is released.
+ *
+ * <p>All objects of one client with the same name are one lock. With {@link AcquireOptions#shared}
+ * or {@link AcquireOptions#permits(long, long)}, each thread is a holder of its own.
  */
 public final class FencedLock implements Lock {
-  private static final long OWNER_CHECK_MILLIS = 250;
-
   private final Locks locks;
+  private final ThreadHolds holds;
   private final String name;
   private final AcquireOptions options;
 
-  /** Threads of this process take turns, so that only one of them waits at the store. */
-  private final Semaphore turn = new Semaphore(1, true);
-
-  private volatile @Nullable Hold hold;
-
-  FencedLock(Locks locks, String name, AcquireOptions options) {
+  FencedLock(Locks locks, ThreadHolds holds, String name, AcquireOptions options) {
     this.locks = locks;
+    this.holds = holds;
     this.name = name;
     this.options = options;
   }
 
-  /** One thread's hold. */
-  private static final class Hold {
-    private final Thread owner;
-    private final LockHandle handle;
-
-    /** Changed by the owner alone. */
-    private int count = 1;
-
-    Hold(Thread owner, LockHandle handle) {
-      this.owner = owner;
-      this.handle = handle;
-    }
+  /** Waits for the store's answer. */
+  private interface StoreWait<E extends Exception> {
+    LockHandle await(CompletableFuture<LockHandle> pending) throws E, ExecutionException;
   }
 
   /** Takes the lock; an interrupt does not end the wait. */
@@ -72,44 +67,34 @@ public final class FencedLock implements Lock {
    */
   public void lock(Duration ttl) {
     AcquireOptions timed = options.withTtl(ttl);
-    if (takeAgain()) {
-      return;
-    }
-    turn.acquireUninterruptibly();
-    try {
-      takeUninterruptibly(timed);
-    } catch (CompletionException failure) {
-      throw failed(failure);
-    }
+    take(
+        turn -> {
+          turn.acquireUninterruptibly();
+          return true;
+        },
+        () -> timed,
+        Uninterruptibles::getUninterruptibly);
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
     requireNotInterrupted();
-    if (!takeAgain()) {
-      turn.acquire();
-      take(options);
-    }
+    take(
+        turn -> {
+          turn.acquire();
+          return true;
+        },
+        () -> options,
+        CompletableFuture::get);
   }
 
   /** Takes the lock if it is free now, also if this thread is interrupted. */
   @Override
   public boolean tryLock() {
-    if (takeAgain()) {
-      return true;
-    }
-    if (!turn.tryAcquire()) {
-      return false;
-    }
-    try {
-      takeUninterruptibly(options.wait(Duration.ZERO));
-      return true;
-    } catch (CompletionException failure) {
-      if (failure.getCause() instanceof FencedException) {
-        return false;
-      }
-      throw failed(failure);
-    }
+    return take(
+        Semaphore::tryAcquire,
+        () -> options.wait(Duration.ZERO),
+        Uninterruptibles::getUninterruptibly);
   }
 
   @Override
@@ -126,15 +111,12 @@ public final class FencedLock implements Lock {
   public boolean tryLock(Duration wait, Duration ttl) throws InterruptedException {
     AcquireOptions timed = options.withTtl(ttl);
     requireNotInterrupted();
-    if (takeAgain()) {
-      return true;
-    }
+    long waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
     long start = System.nanoTime();
-    if (!turn.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
-      return false;
-    }
-    Duration left = wait.minusNanos(System.nanoTime() - start);
-    return take(timed.wait(left.isNegative() ? Duration.ZERO : left));
+    return take(
+        turn -> turn.tryAcquire(waitNanos, TimeUnit.NANOSECONDS),
+        () -> timed.wait(Duration.ofNanos(Math.max(0, waitNanos - (System.nanoTime() - start)))),
+        CompletableFuture::get);
   }
 
   /** Takes the lock, and returns the token to give to every write. */
@@ -167,19 +149,22 @@ public final class FencedLock implements Lock {
    * Whether this thread holds the lock, and the store cannot have given it to another client yet.
    */
   public boolean isHeldByCurrentThread() {
-    Hold current = hold;
-    return current != null && current.owner == Thread.currentThread() && current.handle.isHeld();
+    return getHoldCount() > 0;
   }
 
-  /** Whether no thread of this process holds the lock through this object, or waits for it. */
+  /** Whether no thread of this client holds the lock, or waits for it. */
   public boolean isIdle() {
-    return turn.availablePermits() == 1 && !turn.hasQueuedThreads();
+    return holds.isIdle(name);
   }
 
-  /** How often this thread must unlock; 0 if it does not hold the lock. */
+  /** How often this thread must unlock; 0 if it does not hold the lock, or has lost it. */
   public int getHoldCount() {
-    Hold current = hold;
-    return current != null && current.owner == Thread.currentThread() ? current.count : 0;
+    Hold own = holds.own(name);
+    if (own == null) {
+      return 0;
+    }
+    own.knowsLoss = !own.handle.isHeld();
+    return own.knowsLoss ? 0 : own.count;
   }
 
   /**
@@ -198,8 +183,8 @@ public final class FencedLock implements Lock {
     try {
       current.handle.ensureHeld();
     } finally {
-      hold = null;
-      turn.release();
+      holds.remove(name);
+      current.use.end();
       current.handle.close();
     }
   }
@@ -212,51 +197,97 @@ public final class FencedLock implements Lock {
             + " another process");
   }
 
+  /** Equal objects are the same lock. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof FencedLock lock && lock.locks == locks && lock.name.equals(name);
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
+  }
+
   private Hold ownHold() {
-    Hold current = hold;
-    if (current == null || current.owner != Thread.currentThread()) {
+    Hold own = holds.own(name);
+    if (own == null) {
       throw new IllegalMonitorStateException(
           "lock '" + name + "' is not held by thread '" + Thread.currentThread().getName() + "'");
     }
-    return current;
+    return own;
   }
 
-  /** Begins every attempt. Returns true after one more hold of the thread that has the lock. */
-  private boolean takeAgain() {
+  /**
+   * Every attempt to lock. Returns false if the lock is busy.
+   *
+   * @param atStore the options, once this thread has the turn
+   */
+  private <E extends Exception> boolean take(
+      TurnWait<E> turn, Supplier<AcquireOptions> atStore, StoreWait<E> store) throws E {
     locks.requireOtherThread(name);
-    Hold current = hold;
-    if (current == null || current.owner != Thread.currentThread()) {
+    if (takeAgain()) {
+      return true;
+    }
+    Use use = holds.beginUse(name);
+    CompletableFuture<LockHandle> pending = null;
+    boolean isTaken = false;
+    try {
+      if (!options.isExclusive() || use.takeTurn(turn)) {
+        pending = locks.start(name, atStore.get(), true);
+        own(new Hold(store.await(pending), options, use));
+        isTaken = true;
+      }
+    } catch (ExecutionException failure) {
+      // Without a limit, only a defect could end the wait so.
+      if (!(failure.getCause() instanceof LockBusyException)
+          || atStore.get().waitLimit().isEmpty()) {
+        throw failed(failure);
+      }
+    } finally {
+      if (!isTaken) {
+        if (pending != null) {
+          Handover.abandon(pending, LockHandle::closeAsync);
+        }
+        use.end();
+      }
+    }
+    return isTaken;
+  }
+
+  /** Returns true after one more hold of a thread that has the lock. */
+  private boolean takeAgain() {
+    Hold own = holds.own(name);
+    if (own == null) {
       return false;
     }
-    current.handle.ensureHeld();
-    current.count++;
+    if (!own.handle.isHeld()) {
+      own.abandon();
+      if (!own.knowsLoss) {
+        own.knowsLoss = true;
+        own.handle.ensureHeld();
+      }
+      return false;
+    }
+    if (!own.options.covers(options)) {
+      throw new IllegalStateException(
+          "this thread holds lock '%s' with other options, and would wait for itself; unlock first"
+              .formatted(name));
+    }
+    own.count++;
     return true;
   }
 
-  /** Asks the store; this thread has the turn, and gives it back unless it gets the lock. */
-  private boolean take(AcquireOptions options) throws InterruptedException {
-    CompletableFuture<LockHandle> pending = start(options);
-    try {
-      own(pending.get());
-      return true;
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof FencedException) {
-        return false;
-      }
-      throw failed(failure);
-    } finally {
-      leaveUnlessHeld(pending);
-    }
-  }
-
-  /** As {@link #take}, but an interrupt only stays set. */
-  private void takeUninterruptibly(AcquireOptions options) {
-    CompletableFuture<LockHandle> pending = start(options);
-    try {
-      own(pending.join());
-    } finally {
-      leaveUnlessHeld(pending);
-    }
+  private void own(Hold hold) {
+    Thread owner = Thread.currentThread();
+    holds.add(name, hold);
+    hold.handle.renewWhile(
+        () -> {
+          if (!owner.isAlive()) {
+            hold.abandon();
+          }
+          return owner.isAlive();
+        });
+    hold.handle.onLost(reason -> hold.abandon());
   }
 
   private void requireNotInterrupted() throws InterruptedException {
@@ -265,60 +296,9 @@ public final class FencedLock implements Lock {
     }
   }
 
-  private CompletableFuture<LockHandle> start(AcquireOptions options) {
-    try {
-      return locks.start(name, options, true);
-    } catch (RuntimeException refused) {
-      turn.release();
-      throw refused;
-    }
-  }
-
-  private void own(LockHandle handle) {
-    Thread owner = Thread.currentThread();
-    Hold taken = new Hold(owner, handle);
-    hold = taken;
-    handle.renewWhile(
-        () -> {
-          if (!owner.isAlive()) {
-            abandon(taken);
-          }
-          return owner.isAlive();
-        });
-    handle.onLost(reason -> watchOwnerOf(taken));
-  }
-
-  /** A lost lock is no longer renewed, so only this notices that its thread has ended. */
-  private void watchOwnerOf(Hold lost) {
-    if (!lost.owner.isAlive()) {
-      abandon(lost);
-    } else if (hold == lost) {
-      // Not on the common pool, whose threads may all wait for this lock.
-      CompletableFuture.delayedExecutor(OWNER_CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-          .execute(() -> watchOwnerOf(lost));
-    }
-  }
-
-  /** The thread ended without unlocking, so nothing else would release the lock. */
-  private synchronized void abandon(Hold dead) {
-    if (hold == dead) {
-      hold = null;
-      turn.release();
-      var unused = dead.handle.closeAsync();
-    }
-  }
-
-  private void leaveUnlessHeld(CompletableFuture<LockHandle> pending) {
-    Hold current = hold;
-    if (current == null || current.owner != Thread.currentThread()) {
-      Handover.abandon(pending, LockHandle::closeAsync);
-      turn.release();
-    }
-  }
-
-  private static RuntimeException failed(Exception failure) {
-    return failure.getCause() instanceof PalisadeException
-        ? ((PalisadeException) failure.getCause()).withStackOfCaller()
+  private static RuntimeException failed(ExecutionException failure) {
+    return failure.getCause() instanceof PalisadeException known
+        ? known.withStackOfCaller()
         : new IllegalStateException("the lock failed in the client itself", failure.getCause());
   }
 }

@@ -11,7 +11,7 @@ final class Handover {
   /**
    * A future with what {@code make} creates from the result of {@code source}.
    *
-   * @param giveBack what happens to it if the returned future was cancelled
+   * @param giveBack what happens to it if the caller has ended the returned future
    */
   static <S, T> CompletableFuture<T> of(
       CompletableFuture<S> source, Function<S, T> make, Consumer<T> giveBack) {
@@ -22,7 +22,13 @@ final class Handover {
             result.completeExceptionally(failure);
             return;
           }
-          T made = make.apply(value);
+          T made;
+          try {
+            made = make.apply(value);
+          } catch (Throwable thrown) {
+            result.completeExceptionally(thrown);
+            return;
+          }
           if (!result.complete(made)) {
             giveBack.accept(made);
           }

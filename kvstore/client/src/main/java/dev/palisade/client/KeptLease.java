@@ -4,10 +4,12 @@ import dev.palisade.client.internal.engine.ClockReading;
 import dev.palisade.client.internal.engine.LeaseKeeper;
 import dev.palisade.client.internal.engine.LeaseLoss;
 import dev.palisade.client.internal.engine.LeaseWindow;
+import dev.palisade.proto.kv.Error;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,12 @@ final class KeptLease implements LeaseKeeper.Holder {
   private volatile Probes probes = Probes.NONE;
   private volatile Runnable afterRenewal = () -> {};
   private volatile @Nullable CompletableFuture<Boolean> revoked;
+
+  /** The lock that it serves; null for a lease of the program. */
+  private volatile @Nullable String lock;
+
+  /** Completed when the listeners so far have heard of the loss, and returned. Guarded by this. */
+  private CompletableFuture<?> told = CompletableFuture.completedFuture(null);
 
   /** On the keeper's thread. */
   private LeaseKeeper.@Nullable Kept kept;
@@ -42,6 +50,16 @@ final class KeptLease implements LeaseKeeper.Holder {
   /** The identity of the cluster that granted it. */
   long cluster() {
     return cluster;
+  }
+
+  void nameAs(String lock) {
+    this.lock = lock;
+  }
+
+  /** What the program knows it as. */
+  String describe() {
+    String name = lock;
+    return name == null ? "lease " + id : "lock '" + name + "'";
   }
 
   LeaseWindow window() {
@@ -83,9 +101,25 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   /** Calls a listener when the lease is lost, or at once if it already is. */
   void onLost(Consumer<LossReason> listener) {
-    var unused =
-        loss.thenAcceptAsync(
-            reason -> KeptLeases.callListener(() -> listener.accept(reason)), leases.callbacks());
+    onLostUntil(
+        reason -> {
+          KeptLeases.callListener(() -> listener.accept(reason));
+          return CompletableFuture.completedFuture(null);
+        });
+  }
+
+  /** As {@link #onLost}, for a listener that has finished only when its future has. */
+  synchronized void onLostUntil(Function<LossReason, CompletableFuture<Void>> listener) {
+    told = CompletableFuture.allOf(told, loss.thenComposeAsync(listener, leases.callbacks()));
+  }
+
+  /** Tells the holder of a loss, unless it has let go. The future ends with the listeners. */
+  synchronized CompletableFuture<?> tell(LossReason reason) {
+    if (revoked != null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    loss.complete(reason);
+    return told;
   }
 
   Duration remaining() {
@@ -109,17 +143,24 @@ final class KeptLease implements LeaseKeeper.Holder {
   }
 
   /**
-   * @param what is held, for the message
    * @throws LeaseLostException unless the lease is certainly held at this moment
    */
-  void ensureHeld(String what) {
+  void ensureHeld() {
     LossReason reason = lossNow();
     if (reason != null) {
       throw (LeaseLostException)
-          new LeaseLostException(what + " is lost: " + reason, id, reason).withStackOfCaller();
+          new LeaseLostException(describe() + " is lost: " + reason, id, reason)
+              .withStackOfCaller();
     }
     if (revoked != null) {
-      throw new IllegalStateException(what + " was released by this client");
+      throw new IllegalStateException(describe() + " was released by this client");
+    }
+  }
+
+  /** As {@link #ensureHeld}, but the program may have let it go. */
+  void ensureNotLost() {
+    if (revoked == null || loss.isDone()) {
+      ensureHeld();
     }
   }
 
@@ -142,7 +183,18 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   /** As {@link #release}; the future completes on a thread for callbacks, which may block. */
   CompletableFuture<Void> releaseAsync() {
-    return release().thenAcceptAsync(existed -> {}, leases.callbacks());
+    // Unlike thenAcceptAsync, this leaves the keeper's thread also after a failure.
+    return release()
+        .whenCompleteAsync((existed, failure) -> {}, leases.callbacks())
+        .thenRun(() -> {});
+  }
+
+  /** As {@link #releaseAsync}; the future ends within the client's timeout, and never fails. */
+  CompletableFuture<Void> releaseSoon() {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    releaseAsync().whenComplete((done, failure) -> over.complete(null));
+    leases.platform().after(leases.callTimeout().toMillis(), () -> over.complete(null));
+    return over;
   }
 
   /** As {@link #release}; waits for the store, but not for long, and never fails. */
@@ -167,11 +219,9 @@ final class KeptLease implements LeaseKeeper.Holder {
   }
 
   /** Ends the lease for a reason that the keeper does not know, and tells the holder. */
-  CompletableFuture<Boolean> end(LossReason reason) {
-    if (revoked == null) {
-      loss.complete(reason);
-    }
-    return release();
+  void end(LossReason reason) {
+    var unused = tell(reason);
+    release();
   }
 
   private void forget() {
@@ -200,6 +250,11 @@ final class KeptLease implements LeaseKeeper.Holder {
   public void renewed(LeaseWindow next) {
     window = next;
     afterRenewal.run();
+  }
+
+  @Override
+  public void refused(Error why) {
+    Refusals.warnIfPermanent("renew a lease", Refusals.refused(describe(), why));
   }
 
   @Override

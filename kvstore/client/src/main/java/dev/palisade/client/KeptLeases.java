@@ -5,6 +5,7 @@ import dev.palisade.client.internal.engine.EngineThread;
 import dev.palisade.client.internal.engine.LeaseKeeper;
 import dev.palisade.client.internal.engine.LeaseWindow;
 import dev.palisade.client.internal.engine.Platform;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,15 @@ final class KeptLeases implements AutoCloseable {
    * A release may be the first call on its connection, which must then find the leader. If it is
    * dropped, the lock stays taken until the lease runs out.
    */
-  private static final long CLOSE_MILLIS = 3_000;
+  private static final Duration RELEASE_PATIENCE = Duration.ofSeconds(3);
+
+  /** How long a closing client keeps its locks while their listeners stop the work. */
+  private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(5);
+
+  private static final int MOST_NAMED = 10;
+
+  /** Set while this thread runs a listener. */
+  private static final ThreadLocal<@Nullable Boolean> IN_LISTENER = new ThreadLocal<>();
 
   private static final long PAUSE_MILLIS = 100;
 
@@ -47,7 +57,11 @@ final class KeptLeases implements AutoCloseable {
 
   private @Nullable Calls renewals;
   private @Nullable LeaseKeeper keeper;
-  private boolean closed;
+
+  /** From then on, it keeps no new lease. */
+  private volatile boolean closed;
+
+  private boolean isDisconnected;
   private volatile boolean wasReleaseSlow;
 
   /**
@@ -64,6 +78,10 @@ final class KeptLeases implements AutoCloseable {
     return platform;
   }
 
+  Duration callTimeout() {
+    return calls.defaultTimeout();
+  }
+
   /** Runs the callbacks of holders, which may block for a while. */
   Executor callbacks() {
     return platform::callBack;
@@ -71,24 +89,49 @@ final class KeptLeases implements AutoCloseable {
 
   /** What a listener throws goes where uncaught exceptions go: nobody else would see it. */
   static void callListener(Runnable call) {
+    IN_LISTENER.set(true);
     try {
       call.run();
     } catch (Throwable thrown) {
       Thread thread = Thread.currentThread();
       thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+    } finally {
+      IN_LISTENER.remove();
     }
   }
 
   /** A new lease, renewed from now on; if the future is cancelled, the lease is given back. */
   CompletableFuture<KeptLease> grant(Request<LeaseRequests.Granted> request) {
+    if (closed) {
+      return CompletableFuture.failedFuture(refusalOfClosed());
+    }
     return Handover.of(calls.start(request), this::keep, KeptLease::release);
   }
 
   private KeptLease keep(LeaseRequests.Granted granted) {
     KeptLease lease = new KeptLease(this, granted.lease(), granted.cluster(), granted.window());
-    live.add(lease);
+    if (!track(lease)) {
+      // Nothing is attached to it, so it may as well end by itself.
+      var unused = ordinary.start(revokeOf(lease));
+      throw refusalOfClosed();
+    }
     startRenewals(lease);
     return lease;
+  }
+
+  private synchronized boolean track(KeptLease lease) {
+    if (!closed) {
+      live.add(lease);
+    }
+    return !closed;
+  }
+
+  private static ClientClosedException refusalOfClosed() {
+    return new ClientClosedException("lease grant: the client was closed");
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   SpareLeases spares() {
@@ -130,7 +173,7 @@ final class KeptLeases implements AutoCloseable {
       EngineThread thread = openConnection.get();
       renewals = Calls.unlimited(thread, calls.defaultTimeout(), calls.watch().of(thread));
       keeper = new LeaseKeeper(thread.timers(), platform::clocks, thread::submit);
-      if (closed) {
+      if (isDisconnected) {
         renewals.close();
       }
     }
@@ -174,6 +217,7 @@ final class KeptLeases implements AutoCloseable {
         .exceptionallyCompose(
             failure -> {
               if (!Refusals.isTemporary(failure) || untilNanos - platform.nanoTime() < 0) {
+                Refusals.warnIfPermanent("release a lease", failure);
                 return CompletableFuture.failedFuture(failure);
               }
               long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, platform);
@@ -220,30 +264,66 @@ final class KeptLeases implements AutoCloseable {
     return calls.mayWait() && renewals().mayWait();
   }
 
-  /** Ends all leases and tells their holders. Waits for the store only for a short time. */
+  /** Tells all holders, lets them stop their work, and ends their leases. */
   @Override
   public void close() {
-    Calls connection;
+    List<KeptLease> open;
     synchronized (this) {
       closed = true;
-      connection = renewals;
+      open = List.copyOf(live);
+      if (renewals == null && open.isEmpty()) {
+        isDisconnected = true;
+        return;
+      }
     }
-    if (connection == null) {
-      return;
-    }
-    List<CompletableFuture<Boolean>> revoked =
-        List.copyOf(live).stream().map(lease -> lease.end(LossReason.CLIENT_CLOSED)).toList();
-    CompletableFuture<Void> all =
-        CompletableFuture.allOf(revoked.toArray(CompletableFuture<?>[]::new));
-    Runnable finish =
-        () -> {
-          Waiting.quietly(all, Duration.ofMillis(CLOSE_MILLIS));
-          connection.close();
-        };
-    if (connection.mayWait()) {
-      finish.run();
+    List<CompletableFuture<?>> stopped = open.stream().map(KeptLeases::stop).toList();
+    if (renewals().mayWait()) {
+      finish(open, stopped);
     } else { // A probe has closed the client, on the thread that must send the releases.
-      platform.callBack(finish);
+      platform.callBack(() -> finish(open, stopped));
+    }
+  }
+
+  /** A slow listener keeps only its own lock. */
+  private static CompletableFuture<?> stop(KeptLease lease) {
+    return lease.tell(LossReason.CLIENT_CLOSED).whenComplete((done, failure) -> lease.release());
+  }
+
+  private void finish(List<KeptLease> open, List<CompletableFuture<?>> stopped) {
+    if (IN_LISTENER.get() == null) { // A listener could wait for itself.
+      Waiting.quietly(allOf(stopped), LISTENER_PATIENCE);
+    }
+    List<KeptLease> left = open;
+    for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
+      before = left.size();
+      Waiting.quietly(allOf(left.stream().map(KeptLease::release).toList()), RELEASE_PATIENCE);
+      left = left.stream().filter(lease -> !lease.release().isDone()).toList();
+    }
+    renewals().close();
+    reportLeft(
+        open.stream()
+            .filter(
+                lease -> !lease.release().isDone() || lease.release().isCompletedExceptionally())
+            .toList());
+  }
+
+  private static CompletableFuture<Void> allOf(List<? extends CompletableFuture<?>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static void reportLeft(List<KeptLease> left) {
+    if (!left.isEmpty()) {
+      String names =
+          left.stream()
+              .limit(MOST_NAMED)
+              .map(KeptLease::describe)
+              .collect(Collectors.joining(", "));
+      Callbacks.log().log(
+          Level.WARNING,
+          "the client has closed, but the store did not confirm the release of "
+              + names
+              + (left.size() > MOST_NAMED ? " and " + (left.size() - MOST_NAMED) + " more" : "")
+              + "; each stays taken until its time to live has passed");
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.palisade.client;
 
 import dev.palisade.client.internal.engine.Platform;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class Leadership implements AutoCloseable {
   private final String election;
   private final AcquireOptions options;
   private final ElectionListener listener;
+  private final KeptLeases leases;
   private final Platform platform;
 
   /** The events for the listener, one after the other. */
@@ -48,16 +50,20 @@ public final class Leadership implements AutoCloseable {
     this.election = election;
     this.options = options;
     this.listener = listener;
+    this.leases = leases;
     platform = leases.platform();
   }
 
   /** Takes a place in the queue; each campaign has a lease of its own, and ends with it. */
   synchronized void campaign() {
-    if (!closed && !options.probes().isHealthyWhileWaiting()) {
-      campaignAfter(PAUSE_MILLIS);
-    } else if (!closed) {
+    if (closed || leases.isClosed()) {
+      return;
+    }
+    if (options.probes().isHealthyWhileWaiting()) {
       campaign = locks.acquireAsync(election, options);
       campaign.whenComplete(this::onEnd);
+    } else {
+      campaignAfter(PAUSE_MILLIS);
     }
   }
 
@@ -68,7 +74,10 @@ public final class Leadership implements AutoCloseable {
       refused((RefusedException) failure);
     } else if (failure instanceof InvalidRequestException) {
       judge((InvalidRequestException) failure);
-    } else if (!(failure instanceof ClientClosedException)) {
+    } else {
+      if (!(failure instanceof PalisadeException || failure instanceof CancellationException)) {
+        Callbacks.warn("a candidate has failed in the client itself, and tries again", failure);
+      }
       campaignAfter(PAUSE_MILLIS);
     }
   }
@@ -93,6 +102,7 @@ public final class Leadership implements AutoCloseable {
               if (isPermanent) {
                 refused(refusal);
               } else {
+                Callbacks.warn("the store refuses a candidate, which tries again", refusal);
                 campaignAfter(LIMIT_PAUSE_MILLIS);
               }
             });
@@ -123,19 +133,21 @@ public final class Leadership implements AutoCloseable {
             listener.onElected(handle.token());
           }
         });
-    handle.onLost(reason -> revoked(handle, reason));
+    handle.kept().onLostUntil(reason -> revoked(handle, reason));
   }
 
-  private synchronized void revoked(LockHandle handle, LossReason reason) {
+  /** Neither a successor nor its own next turn begins early while the listener stops the work. */
+  private synchronized CompletableFuture<Void> revoked(LockHandle handle, LossReason reason) {
     if (held != handle) {
-      return;
+      return CompletableFuture.completedFuture(null);
     }
     held = null;
     tell(() -> listener.onRevoked(reason));
-    var unused = handle.closeAsync();
-    if (reason != LossReason.CLIENT_CLOSED) {
-      campaign();
-    }
+    return told.whenComplete(
+        (done, failure) -> {
+          var unused = handle.closeAsync();
+          campaign();
+        });
   }
 
   private synchronized @Nullable LockHandle giveUp() {

@@ -53,7 +53,7 @@ public final class Lease implements AutoCloseable {
    * @throws LeaseLostException unless it is certainly held at this moment
    */
   public void ensureHeld() {
-    kept.ensureHeld("lease " + id());
+    kept.ensureHeld();
   }
 
   /**

@@ -25,7 +25,7 @@ final class LeaseRequests {
   record Granted(long lease, long cluster, LeaseWindow window) {}
 
   static Duration requireTtl(Duration ttl) {
-    if (ttl.toMillis() < 1 || ttl.compareTo(LONGEST_TTL) > 0) {
+    if (ttl.compareTo(Duration.ofMillis(1)) < 0 || ttl.compareTo(LONGEST_TTL) > 0) {
       throw new IllegalArgumentException(
           "the time to live of a lease must be 1 ms to 3,650 days, was " + ttl);
     }

@@ -91,10 +91,23 @@ final class Libraries {
    * @throws IllegalStateException if a library is missing or too old
    */
   static void requireUsable() {
+    keepOwnNettyOutOfTheJdk();
     try {
       Trial.useEach();
     } catch (LinkageError failure) {
       throw new IllegalStateException(explain(failure), failure);
+    }
+  }
+
+  /**
+   * Netty registers with the flight recorder, which then keeps an undeployed application in memory.
+   * The build of the standalone client renames this property with its copy of Netty. The
+   * application's own Netty is not ours to configure.
+   */
+  private static void keepOwnNettyOutOfTheJdk() {
+    String property = "io.netty.jfr.enabled";
+    if (!property.startsWith("io.")) {
+      System.getProperties().putIfAbsent(property, "false");
     }
   }
 

@@ -32,6 +32,10 @@ public final class LockHandle implements AutoCloseable {
     return token;
   }
 
+  KeptLease kept() {
+    return lease;
+  }
+
   /** The lease that holds the lock; it ends with the lock. */
   public long lease() {
     return lease.id();
@@ -59,7 +63,7 @@ public final class LockHandle implements AutoCloseable {
    * @throws LeaseLostException unless the lock is certainly held at this moment
    */
   public void ensureHeld() {
-    lease.ensureHeld("lock '" + name() + "'");
+    lease.ensureHeld();
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.palisade.client;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** A native lock: the store keeps its queue, and its leader answers when a wait is over. */
 record LockOfFence(String lock, AcquireOptions options, SpareLeases spares) implements LockKind {
@@ -16,19 +17,20 @@ record LockOfFence(String lock, AcquireOptions options, SpareLeases spares) impl
   }
 
   @Override
-  public Request<Place> look(
-      long lease,
-      long cluster,
-      long ticket,
-      Duration atMost,
-      Duration timeout,
-      boolean followsJoin) {
-    return LockRequests.await(lock, ticket, atMost, timeout, followsJoin).of(cluster);
+  public Request<Place> look(long lease, long cluster, Look look) {
+    return LockRequests.await(
+            lock, look.place().ticket(), look.atMost(), look.timeout(), look.followsJoin())
+        .of(cluster);
   }
 
   @Override
-  public void beforeLook(Place place, long cluster, Duration atMost, Runnable look) {
-    look.run();
+  public Request<Place> check(long lease, long cluster, Place place) {
+    return look(lease, cluster, new Look(place, false, Duration.ZERO, LockRequests.SPARE));
+  }
+
+  @Override
+  public void beforeLook(Place place, long cluster, Duration atMost, Consumer<Place> look) {
+    look.accept(place);
   }
 
   @Override

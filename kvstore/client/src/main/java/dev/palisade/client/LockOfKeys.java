@@ -14,13 +14,15 @@ import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.TxnResponse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lock that etcd's clients take. Each contender puts the key NAME/LEASE, and holds the lock
  * once no older key is left below NAME/. The create revision of that key is its ticket and its
- * token. Every answer begins with the oldest key, and then has the one before the contender's.
+ * token. To find the key before its own, a contender must read the whole queue. So it does that
+ * only when it joins, and when that key has gone; otherwise it compares at most two keys.
  *
  * <p>While it is the turn of the native lock of that name, the store refuses the key. It keeps a
  * later turn for the contender, as long as that asks again.
@@ -34,8 +36,12 @@ record LockOfKeys(String lock, AcquireOptions options, Deletions deletions, Plat
 
   /** Tells when a key may be gone. */
   interface Deletions {
-    /** Runs {@code then} once: after a deletion of the key behind this revision, or in any case. */
-    void await(ByteString key, long revision, long cluster, Duration atMost, Runnable then);
+    /**
+     * Calls {@code then} once: with true after a deletion of the key behind this revision, or else
+     * with false.
+     */
+    void await(
+        ByteString key, long revision, long cluster, Duration atMost, Consumer<Boolean> then);
   }
 
   @Override
@@ -62,28 +68,66 @@ record LockOfKeys(String lock, AcquireOptions options, Deletions deletions, Plat
         cluster,
         answer -> {
           if (!answer.getSucceeded()) {
-            throw Refusals.held("lock '" + lock + "'", holderIn(answer));
+            throw new LockBusyException(lock, WireResults.fenceState(holderIn(answer)));
           }
           return placeIn(answer, answer.getRevision());
         });
   }
 
   @Override
-  public Request<Place> look(
-      long lease,
-      long cluster,
-      long ticket,
-      Duration atMost,
-      Duration timeout,
-      boolean followsJoin) {
+  public Request<Place> look(long lease, long cluster, Look look) {
+    Place place = look.place();
+    long ticket = place.ticket();
     if (ticket == NO_TICKET) {
-      return join(lease, cluster, timeout);
+      return join(lease, cluster, look.timeout());
+    }
+    if (place.ahead().isEmpty()) {
+      TxnRequest.Builder txn = proving(reading(ticket - 1), lease, cluster, ticket);
+      return request(txn, look.timeout(), lease, cluster, answer -> placeIn(answer, ticket));
     }
     TxnRequest.Builder txn =
-        reading(ticket - 1)
-            .addCompares(KeyProofs.proofOf(tokenOf(lease, cluster, ticket)))
-            .setRead(Consistency.LINEARIZABLE);
-    return request(txn, timeout, lease, cluster, answer -> placeIn(answer, ticket));
+        proving(TxnRequest.newBuilder(), lease, cluster, ticket)
+            .addCompares(createRevision(place.ahead(), Compare.Operator.GREATER, 0))
+            .addCompares(createRevision(place.ahead(), Compare.Operator.LESS, ticket));
+    return request(
+        txn,
+        look.timeout(),
+        lease,
+        cluster,
+        answer ->
+            answer.getSucceeded()
+                ? new Place(ticket, 0, true, place.holder(), place.ahead(), answer.getRevision())
+                : place.outdated());
+  }
+
+  @Override
+  public Request<Place> check(long lease, long cluster, Place place) {
+    return request(
+        proving(TxnRequest.newBuilder(), lease, cluster, place.ticket()),
+        LockRequests.SPARE,
+        lease,
+        cluster,
+        answer ->
+            answer.getSucceeded()
+                ? place
+                : new Place(place.ticket(), 0, false, place.holder(), ByteString.EMPTY, 0));
+  }
+
+  /** Makes it a read that succeeds only while the contender's key exists. */
+  private TxnRequest.Builder proving(
+      TxnRequest.Builder txn, long lease, long cluster, long ticket) {
+    return txn.addCompares(KeyProofs.proofOf(tokenOf(lease, cluster, ticket)))
+        .setWhole(true)
+        .setRead(Consistency.LINEARIZABLE);
+  }
+
+  private static Compare.Builder createRevision(
+      ByteString key, Compare.Operator operator, long revision) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.Target.CREATE_REVISION)
+        .setOperator(operator)
+        .setNumber(revision);
   }
 
   @Override
@@ -99,11 +143,18 @@ record LockOfKeys(String lock, AcquireOptions options, Deletions deletions, Plat
   }
 
   @Override
-  public void beforeLook(Place place, long cluster, Duration atMost, Runnable look) {
+  public void beforeLook(Place place, long cluster, Duration atMost, Consumer<Place> look) {
     if (place.ticket() == NO_TICKET) {
-      platform.after(Math.min(REJOIN_MILLIS, atMost.toMillis() + 1), look);
+      platform.after(Math.min(REJOIN_MILLIS, atMost.toMillis() + 1), () -> look.accept(place));
+    } else if (place.ahead().isEmpty()) {
+      look.accept(place);
     } else {
-      deletions.await(place.ahead(), place.revision(), cluster, atMost, look);
+      deletions.await(
+          place.ahead(),
+          place.revision(),
+          cluster,
+          atMost,
+          isGone -> look.accept(isGone ? place.outdated() : place));
     }
   }
 

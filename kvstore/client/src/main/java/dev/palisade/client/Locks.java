@@ -4,6 +4,9 @@ import dev.palisade.client.internal.engine.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks with a queue and fencing tokens. A lock and the {@linkplain Fences fence} of the same name
@@ -13,11 +16,55 @@ public final class Locks {
   private final Calls calls;
   private final KeptLeases leases;
   private final LockOfKeys.Deletions deletions;
+  private final ThreadHolds holds = new ThreadHolds();
 
   Locks(Calls calls, KeptLeases leases, LockOfKeys.Deletions deletions) {
     this.deletions = deletions;
     this.calls = calls;
     this.leases = leases;
+  }
+
+  /**
+   * Takes a lock as {@link #acquire} does, runs the work, and releases the lock however the work
+   * ends.
+   *
+   * @throws LeaseLostException also if the work has returned, but the lock was lost meanwhile. Only
+   *     the writes that carried the token were protected then
+   */
+  public <E extends Exception> void run(String name, AcquireOptions options, LockedWork<E> work)
+      throws E {
+    boolean unused =
+        call(
+            name,
+            options,
+            held -> {
+              work.run(held);
+              return true;
+            });
+  }
+
+  /** As {@link #run}, for work with a result. */
+  public <T extends @Nullable Object, E extends Exception> T call(
+      String name, AcquireOptions options, LockedCall<T, E> work) throws E {
+    try (LockHandle held = acquire(name, options)) {
+      T result = work.call(held);
+      held.kept().ensureNotLost();
+      return result;
+    }
+  }
+
+  /**
+   * As {@link #call}, for work that ends when its stage does. The work begins on a thread that may
+   * block. The future ends after the release.
+   *
+   * <p>If you end the future during the wait, for example by a timeout, the work never begins. Work
+   * that has begun keeps the lock until its stage ends.
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      String name,
+      AcquireOptions options,
+      Function<LockHandle, ? extends CompletionStage<T>> work) {
+    return AsyncWork.start(acquireAsync(name, options), work, leases.callbacks());
   }
 
   /**
@@ -27,7 +74,7 @@ public final class Locks {
    * queue. A waiter that loses its place, for example in an outage, queues again.
    *
    * @param name 1 to 256 bytes of UTF-8
-   * @throws FencedException with reason HELD, and the holder, when the time to wait is over
+   * @throws LockBusyException with the holder, when the time to wait is over
    * @throws LeaseLostException if the place in the queue is lost and there is no time left to take
    *     a new one, or a probe of the options fails
    * @throws PalisadeException if the store answers nothing for as long as {@link
@@ -44,7 +91,11 @@ public final class Locks {
     }
   }
 
-  /** As {@link #acquire}. If the future is cancelled, the place in the queue is given up. */
+  /**
+   * As {@link #acquire}. If you cancel or complete this future, the place in the queue is given up.
+   * The client cannot see what happens to a later stage: if that drops the handle, the lock stays
+   * held. So prefer {@link #callAsync}.
+   */
   public CompletableFuture<LockHandle> acquireAsync(String name, AcquireOptions options) {
     return start(name, options, false);
   }
@@ -75,14 +126,14 @@ public final class Locks {
   }
 
   /**
-   * The lock as a {@link java.util.concurrent.locks.Lock} that belongs to threads. Share one
-   * object: two objects for the same lock compete, even within one thread.
+   * The lock as a {@link java.util.concurrent.locks.Lock} that belongs to threads. All objects of
+   * this client with the same name are one lock.
    *
    * @param options its time to wait does not apply
    */
   public FencedLock get(String name, AcquireOptions options) {
     Utf8.checked("lock name", name);
-    return new FencedLock(this, name, options.patiently());
+    return new FencedLock(this, holds, name, options.patiently());
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.palisade.client;
 
 import dev.palisade.client.internal.engine.EngineCounts;
 import dev.palisade.client.internal.transport.Dispatcher;
+import dev.palisade.client.internal.transport.JvmPlatform;
 import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +34,15 @@ public final class PalisadeClient implements AutoCloseable {
   private final WatchDispatcher watches;
   private final Views views;
   private final Ownership ownership;
+  private final JvmPlatform platform;
 
-  PalisadeClient(Dispatcher dispatcher, WatchDispatcher watches, Calls calls, Ownership ownership) {
+  PalisadeClient(
+      Dispatcher dispatcher,
+      WatchDispatcher watches,
+      Calls calls,
+      Ownership ownership,
+      JvmPlatform platform) {
+    this.platform = platform;
     this.dispatcher = dispatcher;
     this.calls = calls;
     this.watches = watches;
@@ -367,17 +375,20 @@ public final class PalisadeClient implements AutoCloseable {
   }
 
   /**
-   * Ends every call in flight: mutations that were already sent end with an {@link
-   * UnknownOutcomeException}, all other calls with a {@link ClientClosedException}. Releases leases
-   * and locks, and tells their holders. Then closes the session and the connections. Waits at most
-   * 3 s for the releases, also on an interrupted thread, whose flag stays set. Calling it again
-   * does nothing.
+   * Tells the holders of leases, locks and leaderships, and releases each once its listeners have
+   * returned, or after 5 s. No new one begins meanwhile, but other calls still work. Waits for the
+   * releases until the store has confirmed none for 3 s, and logs those that are left.
+   *
+   * <p>Then ends every call in flight: mutations that were already sent end with an {@link
+   * UnknownOutcomeException}, all other calls with a {@link ClientClosedException}. It does all
+   * this also on an interrupted thread, whose flag stays set. Calling it again does nothing.
    */
   @Override
   public void close() {
+    ownership.close();
     views.close();
     watches.close();
-    ownership.close();
     dispatcher.close();
+    platform.close();
   }
 }

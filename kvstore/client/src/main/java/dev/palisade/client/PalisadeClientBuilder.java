@@ -268,7 +268,7 @@ public final class PalisadeClientBuilder {
     if (callListener != null) {
       calls.observedBy(callListener);
     }
-    JvmPlatform platform = new JvmPlatform();
+    JvmPlatform platform = new JvmPlatform("palisade-leases");
     return new PalisadeClient(
         dispatcher,
         watches,
@@ -277,7 +277,8 @@ public final class PalisadeClientBuilder {
             calls,
             renewals(identity),
             platform,
-            new WatchedDeletions(watches, calls.origins(), platform)));
+            new WatchedDeletions(watches, calls.origins(), platform)),
+        platform);
   }
 
   /** Renewals and releases need no session: they can be sent as often as necessary. */

@@ -27,6 +27,17 @@ public abstract sealed class PalisadeException extends RuntimeException
   }
 
   /**
+   * Whether the same call may succeed later, and is safe to repeat: the store was busy or out of
+   * reach, or a lock was taken. False for an {@link UnknownOutcomeException}, because only the
+   * caller knows whether its write may be applied twice.
+   */
+  public final boolean isRetryable() {
+    return Refusals.isTemporary(this)
+        || (this instanceof FencedException fenced
+            && fenced.reason() == FencedException.Reason.HELD);
+  }
+
+  /**
    * Whether an endpoint does not seem to be a node's client port, or has TLS on only one side, and
    * no node has answered. The message says which.
    */

@@ -1,6 +1,7 @@
 package dev.palisade.client;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Healthy as long as the application reports progress often enough. In {@link AcquireOptions}, it
@@ -17,7 +18,7 @@ public final class ProgressProbe implements LeaseProbe {
    * @param limit the longest time between two reports
    */
   public ProgressProbe(Duration limit) {
-    limitNanos = limit.toNanos();
+    limitNanos = TimeUnit.NANOSECONDS.convert(limit);
   }
 
   /** Reports progress: call it after each unit of work. */

@@ -70,13 +70,11 @@ final class Refusals {
     }
   }
 
-  /** A lock that did not become free in time. */
-  static FencedException held(String what, dev.palisade.proto.kv.FenceState state) {
-    return new FencedException(
-        what + " is held by '" + state.getHolder() + "'",
-        FencedException.Reason.HELD,
-        0,
-        WireResults.fenceState(state));
+  /** Logs a refusal that will not pass, of a request for which no caller waits. */
+  static void warnIfPermanent(String request, Throwable failure) {
+    if (failure instanceof AccessDeniedException || failure instanceof InvalidRequestException) {
+      Callbacks.warn("the store refuses to " + request, failure);
+    }
   }
 
   /** Whether the same request may succeed later. */

@@ -9,7 +9,7 @@ final class Timeouts {
   private Timeouts() {}
 
   static Duration requirePositive(Duration timeout) {
-    if (timeout.toMillis() < 1 || timeout.compareTo(LONGEST) > 0) {
+    if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException(
           "timeout must be 1 ms to " + LONGEST.toHours() + " h, was " + timeout);
     }

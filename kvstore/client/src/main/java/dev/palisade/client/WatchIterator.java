@@ -60,7 +60,7 @@ public final class WatchIterator implements Iterator<Changes>, AutoCloseable {
   /** The next changes; empty if none arrive within this time, or this was closed. */
   public Optional<Changes> poll(Duration timeout) {
     if (next == null) {
-      await(timeout.toNanos());
+      await(TimeUnit.NANOSECONDS.convert(timeout));
     }
     return next != null && isThere() ? Optional.of(take()) : Optional.empty();
   }

@@ -6,6 +6,7 @@ import dev.palisade.client.internal.transport.WatchDispatcher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 
 /** Wakes the waiter of an etcd lock by a watch of the key before its own. */
 record WatchedDeletions(WatchDispatcher watches, WireOrigins origins, Platform platform)
@@ -14,7 +15,8 @@ record WatchedDeletions(WatchDispatcher watches, WireOrigins origins, Platform p
   static final long POLL_MILLIS = 250;
 
   @Override
-  public void await(ByteString key, long revision, long cluster, Duration atMost, Runnable then) {
+  public void await(
+      ByteString key, long revision, long cluster, Duration atMost, Consumer<Boolean> then) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     WatchSubscription watch =
         new WatchSubscription(
@@ -26,12 +28,12 @@ record WatchedDeletions(WatchDispatcher watches, WireOrigins origins, Platform p
             origins);
     watch.request(1);
     watch.begin();
-    platform.after(atMost.toMillis(), () -> over.complete(true));
+    platform.after(atMost.toMillis(), () -> over.complete(false));
     var unused =
-        over.thenRun(
-            () -> {
+        over.thenAccept(
+            isGone -> {
               watch.cancel();
-              then.run();
+              then.accept(isGone);
             });
   }
 
@@ -47,7 +49,7 @@ record WatchedDeletions(WatchDispatcher watches, WireOrigins origins, Platform p
 
     @Override
     public void onError(Throwable failure) {
-      platform.after(POLL_MILLIS, () -> over.complete(true));
+      platform.after(POLL_MILLIS, () -> over.complete(false));
     }
 
     @Override

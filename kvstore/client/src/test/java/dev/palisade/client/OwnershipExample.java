@@ -25,10 +25,14 @@ final class OwnershipExample {
     // begin
     AcquireOptions options =
         AcquireOptions.ttl(ofSeconds(10)).wait(ofMinutes(1)).holder("worker-1");
-    try (LockHandle held = client.locks().acquire("export", options)) {
-      held.onLost(reason -> System.out.println("stop working: " + reason));
-      client.put("export/today", "42 rows", WriteOptions.fencedBy(held));
-    }
+    Locks locks = client.locks();
+    locks.run(
+        "export",
+        options,
+        held -> {
+          held.onLost(reason -> System.out.println("stop working: " + reason));
+          client.put("export/today", "42 rows", WriteOptions.fencedBy(held));
+        });
     // end
   }
 
@@ -97,12 +101,14 @@ final class OwnershipExample {
             scheduler.stop();
           }
         };
-    try (Leadership leadership = client.elections().join("scheduler", "node-7", listener)) {
+    Leadership leadership = client.elections().join("scheduler", "node-7", listener);
+    try {
       serveRequests();
       Optional<Leader> leader = client.elections().leader("scheduler");
       System.out.println(leader.map(Leader::name).orElse("nobody") + " leads");
     } finally {
-      scheduler.stop();
+      scheduler.stop(); // Before the next candidate leads.
+      leadership.close();
     }
     // end
   }

@@ -67,6 +67,9 @@ public final class LeaseKeeper {
     /** The lease is certain for longer. */
     void renewed(LeaseWindow window);
 
+    /** The store has refused a renewal. The keeper tries again while the lease lasts. */
+    default void refused(Error why) {}
+
     /** The lease may end soon, and is no longer renewed. */
     void lost(LeaseLoss loss);
   }
@@ -318,6 +321,7 @@ public final class LeaseKeeper {
       if (error.hasOtherCluster()) {
         leases.forEach(kept -> kept.lose(LeaseLoss.CLUSTER_CHANGED));
       }
+      leases.stream().filter(kept -> !kept.ended).forEach(kept -> kept.holder.refused(error));
       tryAgain();
     }
 

@@ -189,6 +189,7 @@ public final class Channels {
     }
     return builder
         .directExecutor()
+        .offloadExecutor(SharedThreads.get()::callBack)
         .eventLoopGroup(loop.group())
         .channelType(NioSocketChannel.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)

@@ -37,6 +37,7 @@ public final class Dispatcher implements EngineThread, AutoCloseable {
   private final AtomicBoolean awake = new AtomicBoolean();
   private final Runnable drain = this::drain;
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final AtomicBoolean usesSharedThreads = new AtomicBoolean(true);
   private volatile boolean closed;
 
   /**
@@ -52,6 +53,7 @@ public final class Dispatcher implements EngineThread, AutoCloseable {
             loop,
             () -> ThreadLocalRandom.current().nextLong(),
             new GrpcStreams(loop, channels));
+    SharedThreads.acquire();
   }
 
   @Override
@@ -156,5 +158,8 @@ public final class Dispatcher implements EngineThread, AutoCloseable {
       tls.close();
     }
     loop.shutDown();
+    if (usesSharedThreads.getAndSet(false)) {
+      SharedThreads.release();
+    }
   }
 }

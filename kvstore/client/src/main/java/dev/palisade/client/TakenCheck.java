@@ -1,0 +1,60 @@
+package dev.palisade.client;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks whether a holder still has its lock, and asks again until the store answers. A forced grant
+ * ends the place but not the lease; so do a restore, and the deletion of the holder's key.
+ * Thread-safe.
+ */
+final class TakenCheck implements Runnable {
+  private static final long PAUSE_MILLIS = 250;
+
+  private final KeptLeases leases;
+  private final LockKind kind;
+  private final KeptLease lease;
+  private final LockKind.Place place;
+
+  /** Counts the runs, so that only the newest one is repeated. */
+  private final AtomicInteger runs = new AtomicInteger();
+
+  TakenCheck(KeptLeases leases, LockKind kind, KeptLease lease, LockKind.Place place) {
+    this.leases = leases;
+    this.kind = kind;
+    this.lease = lease;
+    this.place = place;
+  }
+
+  @Override
+  public void run() {
+    ask(runs.incrementAndGet());
+  }
+
+  private void ask(int run) {
+    if (run == runs.get() && lease.isHeld()) {
+      var unused =
+          leases
+              .renewals()
+              .start(kind.check(lease.id(), leases.clusterOf(lease), place))
+              .whenComplete((answer, failure) -> onAnswer(run, answer, failure));
+    }
+  }
+
+  private void onAnswer(int run, LockKind.Place answer, @Nullable Throwable failure) {
+    if (failure == null) {
+      if (answer.token() == 0) {
+        lease.end(LossReason.TAKEN);
+      }
+    } else if (failure instanceof LeaseLostException lost) {
+      lease.end(lost.reason());
+    } else if (failure instanceof ClusterChangedException) {
+      lease.end(LossReason.CLUSTER_CHANGED);
+    } else if (Refusals.isTemporary(failure)) {
+      long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, leases.platform());
+      leases.platform().after(pauseMillis, () -> ask(run));
+    } else {
+      Refusals.warnIfPermanent("tell a holder whether it still has its lock", failure);
+    }
+  }
+}
