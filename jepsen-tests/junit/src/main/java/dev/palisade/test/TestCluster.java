@@ -174,6 +174,19 @@ public final class TestCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
+  /** A network for clients that a test can cut: {@code newClient(link::connect)}. */
+  public ClientLink newLink() {
+    return new ClientLink(process);
+  }
+
+  /**
+   * Ends all leases, as if they had expired, and so frees all locks. Each holder hears of its loss
+   * at its next renewal, within a third of its time to live.
+   */
+  public void endLeases() {
+    keeper.leases().list().forEach(each -> keeper.leases().revoke(each.lease()));
+  }
+
   /**
    * Ends all faults: restores the network, starts the nodes that are down, resumes those that are
    * paused. Returns when all of them serve.

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GuideTest {
   @ParameterizedTest
-  @ValueSource(strings = {"Stock.java", "StockExampleIT.java"})
+  @ValueSource(strings = {"Stock.java", "StockExampleIT.java", "LostLockExampleIT.java"})
   void theGuideShowsWhatRuns(String name) throws IOException {
     String source = Files.readString(Path.of("src/test/java/dev/palisade/test", name));
     String shown = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("// end\n"));

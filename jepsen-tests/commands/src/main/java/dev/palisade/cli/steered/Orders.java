@@ -10,6 +10,7 @@ import dev.palisade.checker.model.Models;
 import dev.palisade.checker.model.NilRead;
 import dev.palisade.checker.report.HtmlReport;
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.net.ClientRelay;
 import dev.palisade.harness.net.Impairment;
 import dev.palisade.harness.net.Link;
 import dev.palisade.harness.net.Net;
@@ -20,6 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Carries out orders on a cluster. Used by one thread. */
@@ -29,6 +33,9 @@ final class Orders {
 
   private final Cluster cluster;
   private final List<Net.Hold> impairments = new ArrayList<>();
+
+  /** By port. They end with this process. */
+  private final Map<String, ClientRelay> clientLinks = new TreeMap<>();
 
   Orders(Cluster cluster) {
     this.cluster = cluster;
@@ -53,6 +60,8 @@ final class Orders {
       case "log" -> cluster.log(node(order)).toString();
       case "cut" -> impair(order, new Impairment.Cut());
       case "delay" -> impair(order, new Impairment.Delay(Integer.parseInt(order.get(3)), 0));
+      case "link" -> newLink();
+      case "cut-link" -> cutLink(order.get(1));
       case "heal" -> heal();
       case "ready" -> ready();
       case "judge" -> judge(order);
@@ -82,6 +91,21 @@ final class Orders {
   private String impair(List<String> order, Impairment impairment) {
     List<Link> links = Link.between(nodes(order.get(1)), nodes(order.get(2)));
     impairments.add(cluster.net().impair(links, impairment));
+    return "";
+  }
+
+  private String newLink() {
+    ClientRelay link =
+        new ClientRelay(cluster.nodes().stream().map(cluster::clientAddress).toList());
+    String port = Integer.toString(link.port());
+    clientLinks.put(port, link);
+    return port;
+  }
+
+  private String cutLink(String port) {
+    ClientRelay link = Objects.requireNonNull(clientLinks.get(port));
+    link.setCut(true);
+    impairments.add(() -> link.setCut(false));
     return "";
   }
 

@@ -82,7 +82,8 @@ public final class ProxyNet implements Net {
     Map<String, ConnectRelay.Carrier> targets = new TreeMap<>();
     // The console of a node is a client of all nodes, and clients are not impaired.
     clientPorts.forEach(
-        (to, port) -> targets.put(client(to).toString(), dialler -> carryFreely(dialler, port)));
+        (to, port) ->
+            targets.put(client(to).toString(), dialler -> carry(dialler, port, new LinkState())));
     peerPorts.keySet().stream()
         .filter(to -> to != from)
         .flatMap(to -> proxiesOf(new Link(from, to)).stream())
@@ -90,10 +91,10 @@ public final class ProxyNet implements Net {
     return targets;
   }
 
-  private static void carryFreely(Socket dialler, int port) {
-    LinkState fine = new LinkState();
+  /** Carries a connection to a port of this machine; both directions have this state. */
+  static void carry(Socket dialler, int port, LinkState state) {
     ProxiedConnection connection = new ProxiedConnection(dialler, _ -> {});
-    Thread.ofVirtual().name("carry").start(() -> connection.run(port, fine, fine));
+    Thread.ofVirtual().name("carry").start(() -> connection.run(port, state, state));
   }
 
   @Override

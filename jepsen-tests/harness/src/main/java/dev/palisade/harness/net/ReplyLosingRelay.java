@@ -50,7 +50,7 @@ public final class ReplyLosingRelay implements AutoCloseable {
   }
 
   /** Listens on any free port, until it is closed. */
-  private static ServerSocket listen() {
+  static ServerSocket listen() {
     try {
       return new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
