@@ -21,9 +21,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("slow")
 class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest {
+  private final TestCluster cluster;
   private final PalisadeClient client;
 
   ShedLockKitIT(TestCluster cluster) {
+    this.cluster = cluster;
     client = PalisadeClient.builder().endpoints(cluster.endpoints()).build();
   }
 
@@ -36,6 +38,7 @@ class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest {
   @AfterEach
   void disconnect() {
     client.close();
+    cluster.endLeases(); // The kit leaves jobs locked, and uses their names again.
   }
 
   @Override

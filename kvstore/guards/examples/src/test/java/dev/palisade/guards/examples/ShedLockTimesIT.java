@@ -12,6 +12,7 @@ import dev.palisade.client.LeaseState;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.guards.shedlock.PalisadeLockProvider;
+import dev.palisade.test.ClientLink;
 import dev.palisade.test.Palisade;
 import dev.palisade.test.TestCluster;
 import java.io.IOException;
@@ -64,7 +65,6 @@ class ShedLockTimesIT {
   @Test
   void aJobThatIsInterruptedFreesItsLockBeforeItsClientCloses() {
     try (PalisadeClient own = cluster.newClient(settings -> settings)) {
-      // So short a time makes the provider renew the lease, and the client no longer releases it.
       SimpleLock lock =
           new PalisadeLockProvider(own).lock(job("stopped", ofSeconds(10), ZERO)).orElseThrow();
       Thread.currentThread().interrupt();
@@ -90,7 +90,7 @@ class ShedLockTimesIT {
   }
 
   @Test
-  void theLocksOfANodeThatIsKilledEndBetweenTheirTimes() throws Exception {
+  void theLocksOfANodeThatIsKilledEndAtTheirMostTimes() throws Exception {
     Process node =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -105,25 +105,52 @@ class ShedLockTimesIT {
     try {
       assertThat(node.inputReader().lines().anyMatch("started"::equals)).isTrue();
       started = System.nanoTime();
-      await("the jobs outlive their first leases")
+      await("the jobs have run for a while")
           .atMost(ofMinutes(1))
           .until(() -> since(started).compareTo(ofSeconds(12)) > 0);
     } finally {
       node.destroyForcibly().waitFor();
     }
     assertThat(since(started).plus(kept("most"))).isCloseTo(ofSeconds(16), SLACK);
-    assertThat(since(started).plus(kept("least"))).isBetween(ofSeconds(50), ofSeconds(62));
-    assertThat(kept("between")).isPositive().isLessThan(ofSeconds(10).plus(SLACK));
+    assertThat(since(started).plus(kept("least"))).isCloseTo(ofMinutes(10), SLACK);
+    assertThat(since(started).plus(kept("between"))).isCloseTo(ofMinutes(10), SLACK);
   }
 
   @Test
-  void aShutdownDuringAJobKeepsItsLeastTime(PalisadeClient client) {
+  void aShutdownDuringAJobKeepsItsMostTime(PalisadeClient client) {
     LockConfiguration mail = job("mail", ofMinutes(10), ofMinutes(5));
     try (PalisadeClient node = cluster.newClient(settings -> settings)) {
       assertThat(new PalisadeLockProvider(node).lock(mail)).isPresent();
     }
     assertThat(new PalisadeLockProvider(client).lock(mail)).isEmpty();
-    assertThat(kept("mail")).isBetween(ofMinutes(4), ofMinutes(5).plus(SLACK));
+    assertThat(kept("mail")).isBetween(ofMinutes(9), ofMinutes(10).plus(SLACK));
+  }
+
+  @Test
+  void aLongerExtensionOutlivesTheNode() {
+    try (PalisadeClient node = cluster.newClient(settings -> settings)) {
+      SimpleLock lock =
+          new PalisadeLockProvider(node).lock(job("longer", ofMinutes(1), ZERO)).orElseThrow();
+      assertThat(lock.extend(ofMinutes(30), ZERO)).isPresent();
+    }
+    assertThat(kept("longer")).isBetween(ofMinutes(29), ofMinutes(30).plus(SLACK));
+  }
+
+  @Test
+  void anOutageNeitherEndsALockNorDropsItsRelease() {
+    ClientLink link = cluster.newLink();
+    PalisadeLockProvider provider =
+        new PalisadeLockProvider(
+            cluster.newClient(settings -> link.connect(settings).timeout(ofSeconds(5))));
+    LockConfiguration report = job("report", ofMinutes(30), ZERO);
+    SimpleLock lock = provider.lock(report).orElseThrow();
+
+    link.cut();
+    lock.unlock(); // Waits in vain for 10 s.
+    assertThat(new PalisadeLockProvider(cluster.client()).lock(report)).isEmpty();
+
+    cluster.heal();
+    await("it is released").atMost(ofMinutes(1)).until(() -> kept("report").isZero());
   }
 
   @Test

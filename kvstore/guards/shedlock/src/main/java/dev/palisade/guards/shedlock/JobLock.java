@@ -14,18 +14,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of one run of a job. The store keeps both of its times, so they outlive this process.
  *
- * <p>A lease cannot change its time to live, so the run holds two permits of its lock. The job's
- * permit has the token and a short lease, which is renewed up to {@code lockAtMostFor}. The
- * reservation has a lease of {@code lockAtLeastFor}, which nobody renews. The store judges each
- * request by its own limit: a job asks with a limit of 1, so either permit keeps it out.
+ * <p>A lease cannot change its time to live, so the run holds up to three permits of its lock. The
+ * job's permit has the token, and a lease of {@code lockAtMostFor}. The reservation has a lease of
+ * {@code lockAtLeastFor}, and outlives the job. The extension covers a new {@code lockAtMostFor}
+ * that is longer than the first. The store judges each request by its own limit: a job asks with a
+ * limit of 1, so each permit keeps it out.
  *
  * <p>For one thread at a time.
  */
 final class JobLock {
   /** A shorter lease could end before the store has answered; a timer ends the permit earlier. */
   private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
-
-  private static final Duration LONGEST_JOB_TTL = Duration.ofSeconds(10);
 
   /** The longest lease that the store grants. */
   private static final Duration LONGEST_TIME = Duration.ofDays(3_650);
@@ -34,6 +33,7 @@ final class JobLock {
   private final FenceToken token;
   private final Permit job;
   private volatile @Nullable Permit reservation;
+  private volatile @Nullable Permit extension;
 
   private JobLock(PalisadeClient client, FenceToken token, Permit job) {
     this.client = client;
@@ -43,7 +43,7 @@ final class JobLock {
 
   /** Takes the lock; empty if another run has it. */
   static Optional<JobLock> tryAcquire(PalisadeClient client, String name, LockConfiguration times) {
-    Duration ttl = between(SHORTEST_TTL, times.getLockAtMostFor(), LONGEST_JOB_TTL);
+    Duration ttl = between(SHORTEST_TTL, times.getLockAtMostFor(), LONGEST_TIME);
     LockHandle handle;
     try {
       handle = client.locks().acquire(name, permit(ttl, 1));
@@ -52,7 +52,7 @@ final class JobLock {
     }
     JobLock lock = new JobLock(client, handle.token(), new Permit(client, handle, ttl));
     try {
-      lock.reserve(times.getLockAtLeastFor(), handle::ensureHeld);
+      lock.reservation = lock.reserve(null, times.getLockAtLeastFor(), handle::ensureHeld);
     } catch (FencedException takenMeanwhile) {
       handle.close();
       return Optional.empty();
@@ -60,7 +60,7 @@ final class JobLock {
       handle.close();
       throw failure;
     }
-    lock.job.renewUntil(after(times.getLockAtMostFor()));
+    lock.job.expireAt(after(times.getLockAtMostFor()));
     return Optional.of(lock);
   }
 
@@ -76,9 +76,16 @@ final class JobLock {
       return false;
     }
     try {
-      reserve(times.getLockAtLeastFor(), job::confirm);
+      reservation = reserve(reservation, times.getLockAtLeastFor(), job::confirm);
+      if (times.getLockAtMostFor().compareTo(job.ttl()) > 0) {
+        extension = reserve(extension, times.getLockAtMostFor(), job::confirm);
+      }
     } catch (PalisadeException | Permit.Lost lostOrUnreachable) {
       return false;
+    }
+    Permit longer = extension;
+    if (longer != null) {
+      longer.shortenTo(untilNanos);
     }
     return job.renewUntil(untilNanos);
   }
@@ -86,6 +93,10 @@ final class JobLock {
   /** Ends the token. The lock is free when its least time is over. Never throws. */
   void release() {
     job.endAndWait();
+    Permit extended = extension;
+    if (extended != null) {
+      extended.endAndWait();
+    }
     Permit reserved = reservation;
     if (reserved != null && reserved.isOver()) {
       reserved.endAndWait();
@@ -93,15 +104,17 @@ final class JobLock {
   }
 
   /**
+   * Returns a permit that keeps the lock for this long: the one before, or one that replaces it.
+   *
    * @param requireJob throws unless the job still has its permit; otherwise the reservation could
    *     prolong the lock of another run
    */
-  private void reserve(Duration atLeast, Runnable requireJob) {
+  private @Nullable Permit reserve(@Nullable Permit before, Duration atLeast, Runnable requireJob) {
     long untilNanos = after(atLeast);
-    Permit before = reservation;
-    if (atLeast.toMillis() <= 0 || (before != null && before.lastsUntil(untilNanos))) {
+    if (atLeast.compareTo(Duration.ofMillis(1)) < 0
+        || (before != null && before.lastsUntil(untilNanos))) {
       requireJob.run();
-      return;
+      return before;
     }
     Duration ttl = between(SHORTEST_TTL, atLeast, LONGEST_TIME);
     LockHandle handle = client.locks().acquire(token.fence(), permit(ttl, Integer.MAX_VALUE));
@@ -113,10 +126,10 @@ final class JobLock {
       next.endAndWait();
       throw failure;
     }
-    reservation = next;
     if (before != null) {
       before.endAndWait();
     }
+    return next;
   }
 
   private static AcquireOptions permit(Duration ttl, int limit) {

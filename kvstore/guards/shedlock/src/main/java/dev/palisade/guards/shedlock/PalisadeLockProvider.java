@@ -15,8 +15,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * <p>A job finds its fencing token in {@link #currentToken}, and gives it to every write.
  *
  * <p>{@code lockAtLeastFor} and {@code lockAtMostFor} count from the start of the job, also if its
- * node shuts down or dies. Between the two, the lock of such a node is free within 10 s. The wall
- * clocks of the nodes do not matter. Safe for many threads.
+ * node shuts down, dies or cannot reach the store: a job that never unlocks keeps its lock until
+ * {@code lockAtMostFor}. The wall clocks of the nodes do not matter. Safe for many threads.
  */
 public final class PalisadeLockProvider implements ExtensibleLockProvider {
   private final PalisadeClient client;

@@ -2,6 +2,9 @@ package dev.palisade.guards.shedlock;
 
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
+import dev.palisade.client.UnknownOutcomeException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +21,7 @@ final class Permit {
   }
 
   private static final long LONGEST_WAIT_SECONDS = 10;
+  private static final long PAUSE_MILLIS = 500;
 
   private final PalisadeClient client;
   private final LockHandle handle;
@@ -28,7 +32,6 @@ final class Permit {
 
   private @Nullable CompletableFuture<?> ended;
   private long untilNanos;
-  private boolean clientRenews = true;
 
   Permit(PalisadeClient client, LockHandle handle, Duration ttl) {
     this.client = client;
@@ -39,8 +42,19 @@ final class Permit {
   /** Ends renewals. The permit outlives the client, and ends at the deadline. */
   synchronized void expireAt(long deadlineNanos) {
     untilNanos = deadlineNanos;
-    takeOverRenewals();
+    handle.letExpire();
     wakeAt(deadlineNanos, this::end);
+  }
+
+  /** Ends the permit at this time at the latest. */
+  synchronized void shortenTo(long deadlineNanos) {
+    if (lastsUntil(deadlineNanos)) {
+      expireAt(deadlineNanos);
+    }
+  }
+
+  Duration ttl() {
+    return Duration.ofNanos(ttlNanos);
   }
 
   /** Keeps the permit up to a new deadline; false if it is over. */
@@ -57,12 +71,7 @@ final class Permit {
   private void renew() {
     long now = System.nanoTime();
     long lastNanos = untilNanos - ttlNanos;
-    if (clientRenews && now - lastNanos < 0) {
-      wakeAt(lastNanos, this::renew);
-      return;
-    }
     if (now - untilNanos < 0) {
-      takeOverRenewals();
       var unused = client.leases().renewAsync(handle.lease());
     }
     if (now - lastNanos < 0) {
@@ -70,11 +79,6 @@ final class Permit {
     } else {
       wakeAt(untilNanos, this::end);
     }
-  }
-
-  private void takeOverRenewals() {
-    clientRenews = false;
-    handle.letExpire();
   }
 
   /** Replaces the timer. The task must not block; jobs could keep the common pool busy. */
@@ -122,9 +126,41 @@ final class Permit {
   private synchronized CompletableFuture<?> end() {
     if (ended == null) {
       cancelTimer();
-      ended = clientRenews ? handle.closeAsync() : client.leases().revokeAsync(handle.lease());
+      ended = revoke(System.nanoTime() + ttlNanos);
     }
     return ended;
+  }
+
+  /** Asks again after an outage, until the lease has ended by itself. */
+  private CompletableFuture<Boolean> revoke(long untilNanos) {
+    return client
+        .leases()
+        .revokeAsync(handle.lease())
+        .exceptionallyCompose(
+            failure -> {
+              if (mayPass(failure) && System.nanoTime() - untilNanos < 0) {
+                return new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                    .thenCompose(paused -> revoke(untilNanos));
+              }
+              warnIfEarly(failure);
+              return CompletableFuture.completedFuture(false);
+            });
+  }
+
+  private static boolean mayPass(Throwable failure) {
+    return failure instanceof UnknownOutcomeException
+        || (failure instanceof PalisadeException known && known.isRetryable());
+  }
+
+  private synchronized void warnIfEarly(Throwable failure) {
+    if (System.nanoTime() - untilNanos < 0) {
+      System.getLogger(PalisadeLockProvider.class.getName())
+          .log(
+              Level.WARNING,
+              "could not release lock '%s', so it stays until lockAtMostFor; to free it, run 'palisade lease revoke %s': %s"
+                  .formatted(handle.name(), Long.toString(handle.lease()), failure.getMessage()));
+    }
   }
 
   /**
