@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This instance in one election. It does not start or stop work: each call asks whether it leads.
- * Thread-safe.
+ * This instance in one election. It starts no work: each call asks whether it leads. Thread-safe.
  */
 final class Candidate implements ElectionListener {
   /** The call that creates a lazy bean would otherwise always come before the first result. */
@@ -24,6 +23,7 @@ final class Candidate implements ElectionListener {
   private final PalisadeClient client;
   private final String election;
   private final AcquireOptions options;
+  private final RunningCalls running;
   private final CountDownLatch firstResult = new CountDownLatch(1);
   private final long waitUntilNanos = System.nanoTime() + FIRST_RESULT.toNanos();
 
@@ -33,7 +33,8 @@ final class Candidate implements ElectionListener {
   /** Why the store refused this instance. */
   private @Nullable RefusedException refusal;
 
-  Candidate(PalisadeClient client, String election, AcquireOptions options) {
+  Candidate(PalisadeClient client, String election, AcquireOptions options, RunningCalls running) {
+    this.running = running;
     this.client = client;
     this.election = election;
     this.options = options;
@@ -48,21 +49,21 @@ final class Candidate implements ElectionListener {
     leadership = client.elections().join(election, options, this);
   }
 
-  /**
-   * The token, if this instance leads.
-   *
-   * @throws IllegalStateException if it cannot lead; it joins again, as its roles may change
-   */
-  Optional<FenceToken> token() {
+  /** Waits, but only in the first seconds after it has joined. */
+  void awaitFirstResult() {
     try {
       var unused = firstResult.await(waitUntilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return tokenNow();
   }
 
-  private synchronized Optional<FenceToken> tokenNow() {
+  /**
+   * The token, if this instance leads.
+   *
+   * @throws IllegalStateException if it cannot lead; it joins again, as its roles may change
+   */
+  synchronized Optional<FenceToken> token() {
     if (leadership == null) {
       return Optional.empty();
     }
@@ -94,7 +95,11 @@ final class Candidate implements ElectionListener {
   }
 
   @Override
-  public void onRevoked(LossReason reason) {}
+  public void onRevoked(LossReason reason) {
+    if (reason != LossReason.CLIENT_CLOSED || !running.isDraining()) {
+      running.interrupt(election);
+    }
+  }
 
   @Override
   public synchronized void onRefused(RefusedException cause) {

@@ -34,4 +34,10 @@ import java.lang.annotation.Target;
 public @interface FencedLeader {
   /** The name of the election, which is also the name of its fence: 1 to 256 bytes of UTF-8. */
   String value();
+
+  /**
+   * Whether the method's thread is interrupted if the instance loses its leadership while the
+   * method runs. An orderly shutdown interrupts nothing: it waits for the method.
+   */
+  boolean interrupt() default true;
 }

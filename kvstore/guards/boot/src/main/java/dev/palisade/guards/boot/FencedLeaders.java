@@ -4,8 +4,8 @@ import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.PalisadeClient;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +33,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -40,17 +41,21 @@ import org.springframework.util.ClassUtils;
  * while this instance leads. Refuses a bean whose methods it cannot guard. Thread-safe.
  */
 public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostProcessor
-    implements SmartInitializingSingleton, DisposableBean {
+    implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
   private static final long serialVersionUID = 1L;
-  private static final ThreadLocal<@Nullable FenceToken> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Current> CURRENT = new ThreadLocal<>();
 
   /** The bean of a test that replaces beans with mocks, which no post-processor sees. */
   private static final String MOCKS =
       "org.springframework.test.context.bean.override.internalBeanOverrideRegistry";
 
+  /** The innermost guarded call of a thread. */
+  private record Current(FenceToken token, RunningCalls.Call call) {}
+
   private enum Phase {
     STARTING,
     RUNNING,
+    STOPPED,
     CLOSED
   }
 
@@ -62,10 +67,12 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   /** The names of the beans that got a proxy. */
   private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
 
+  private final transient RunningCalls running = new RunningCalls();
+
   /** By election. Changes of it, and the two fields below, are guarded by this. */
   private final transient Map<String, Candidate> candidates = new ConcurrentHashMap<>();
 
-  private final transient List<LeaderMethods> joinAtStart = new ArrayList<>();
+  private final transient Set<LeaderMethods> joinAtStart = new LinkedHashSet<>();
   private Phase phase = Phase.STARTING;
 
   FencedLeaders(
@@ -87,25 +94,24 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
    * @throws IllegalStateException outside a method with {@link FencedLeader}
    */
   public static FenceToken currentToken() {
-    FenceToken token = CURRENT.get();
-    if (token == null) {
+    Current current = CURRENT.get();
+    if (current == null) {
       throw new IllegalStateException(
           "this thread is not running a method with @FencedLeader, or the method was called from"
               + " its own object; call it from another bean");
     }
-    return token;
+    return current.token();
   }
 
   private final class Marked extends StaticMethodMatcherPointcut {
     @Override
     public boolean matches(Method method, @Nullable Class<?> targetClass) {
-      return electionOf(method, targetClass) != null;
+      return markOf(method, targetClass) != null;
     }
   }
 
-  private @Nullable String electionOf(Method method, @Nullable Class<?> targetClass) {
-    return methodsOf(targetClass == null ? method.getDeclaringClass() : targetClass)
-        .electionOf(method);
+  private @Nullable FencedLeader markOf(Method method, @Nullable Class<?> targetClass) {
+    return methodsOf(targetClass == null ? method.getDeclaringClass() : targetClass).markOf(method);
   }
 
   private LeaderMethods methodsOf(Class<?> type) {
@@ -186,11 +192,14 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
         checkUnseen(beans, name);
       }
     }
+    joinAll();
+  }
+
+  private void joinAll() {
     List<LeaderMethods> waiting;
     synchronized (this) {
       phase = Phase.RUNNING;
       waiting = List.copyOf(joinAtStart);
-      joinAtStart.clear();
     }
     waiting.forEach(this::joinOnceStarted);
   }
@@ -240,9 +249,7 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   /** An instance must not lead before it has a bean that does the work. */
   private void joinOnceStarted(LeaderMethods methods) {
     synchronized (this) {
-      if (phase == Phase.STARTING) {
-        joinAtStart.add(methods);
-      }
+      joinAtStart.add(methods);
       if (phase != Phase.RUNNING || candidates.keySet().containsAll(methods.elections())) {
         return;
       }
@@ -256,7 +263,7 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
     synchronized (this) {
       for (String election : methods.elections()) {
         if (phase == Phase.RUNNING && !candidates.containsKey(election)) {
-          Candidate candidate = new Candidate(client, election, campaign);
+          Candidate candidate = new Candidate(client, election, campaign, running);
           candidate.join();
           candidates.put(election, candidate);
         }
@@ -266,25 +273,35 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
 
   private @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
     Object target = invocation.getThis();
-    String election = electionOf(invocation.getMethod(), target == null ? null : target.getClass());
-    Candidate candidate = candidates.get(Objects.requireNonNull(election));
-    if (candidate == null && unguarded.areAllowed() && !hasClient()) {
-      return invocation.proceed();
+    FencedLeader mark =
+        Objects.requireNonNull(
+            markOf(invocation.getMethod(), target == null ? null : target.getClass()));
+    Candidate candidate = candidates.get(mark.value());
+    if (candidate == null) {
+      return unguarded.areAllowed() && !hasClient() ? invocation.proceed() : null;
     }
-    Optional<FenceToken> token = candidate == null ? Optional.empty() : candidate.token();
-    if (token.isEmpty()) {
+    candidate.awaitFirstResult();
+    Current outer = CURRENT.get();
+    // Before it asks for the token, so that no loss falls between the two.
+    RunningCalls.Call call = running.begin(mark, outer == null ? null : outer.call());
+    if (call == null) {
       return null;
     }
-    FenceToken outer = CURRENT.get();
-    CURRENT.set(token.get());
+    Object result = null;
     try {
-      return invocation.proceed();
+      Optional<FenceToken> token = candidate.token();
+      if (token.isPresent()) {
+        CURRENT.set(new Current(token.get(), call));
+        result = invocation.proceed();
+      }
+      return result;
     } finally {
       if (outer == null) {
         CURRENT.remove();
       } else {
         CURRENT.set(outer);
       }
+      call.returned(result);
     }
   }
 
@@ -293,6 +310,52 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
     ConfigurableListableBeanFactory beans = Objects.requireNonNull(beanFactory);
     return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, PalisadeClient.class).length
         > 0;
+  }
+
+  /** It stops last, after everything that could call a guarded method. */
+  @Override
+  public int getPhase() {
+    return Integer.MIN_VALUE;
+  }
+
+  @Override
+  public synchronized boolean isRunning() {
+    return phase == Phase.RUNNING;
+  }
+
+  /** Joins the elections again after a stop. */
+  @Override
+  public void start() {
+    synchronized (this) {
+      if (phase != Phase.STOPPED) {
+        return;
+      }
+      phase = Phase.STARTING;
+    }
+    candidates.values().forEach(Candidate::leave);
+    candidates.clear();
+    running.reopen();
+    joinAll();
+  }
+
+  /** Leaves the elections once the guarded methods have ended. Spring limits the wait. */
+  @Override
+  public void stop(Runnable stopped) {
+    List<Candidate> leaving;
+    synchronized (this) {
+      phase = phase == Phase.CLOSED ? phase : Phase.STOPPED;
+      leaving = List.copyOf(candidates.values());
+    }
+    var unused =
+        running
+            .drain()
+            .thenRun(() -> leaving.forEach(Candidate::leave))
+            .whenComplete((left, failure) -> stopped.run());
+  }
+
+  @Override
+  public void stop() {
+    stop(() -> {});
   }
 
   @Override

@@ -10,12 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -39,7 +43,7 @@ final class LeaderMethods {
   private final UnguardedMethods unguarded;
 
   /** By the method that a call on an object of the class runs. */
-  private final Map<Method, String> elections = new HashMap<>();
+  private final Map<Method, FencedLeader> marks = new HashMap<>();
 
   LeaderMethods(Class<?> type, UnguardedMethods unguarded) {
     this.unguarded = unguarded;
@@ -57,21 +61,21 @@ final class LeaderMethods {
     if (found != null) {
       Method running = AopUtils.getMostSpecificMethod(declared, type);
       FencedLeader own = AnnotatedElementUtils.findMergedAnnotation(running, FencedLeader.class);
-      elections.putIfAbsent(running, (own == null ? found : own).value());
+      marks.putIfAbsent(running, own == null ? found : own);
     }
   }
 
   boolean isEmpty() {
-    return elections.isEmpty();
+    return marks.isEmpty();
   }
 
   Collection<String> elections() {
-    return elections.values();
+    return marks.values().stream().map(FencedLeader::value).toList();
   }
 
-  /** The election that a call of this method needs; null if it needs none. */
-  @Nullable String electionOf(Method called) {
-    return isEmpty() ? null : elections.get(AopUtils.getMostSpecificMethod(called, type));
+  /** The annotation that counts for a call of this method; null if there is none. */
+  @Nullable FencedLeader markOf(Method called) {
+    return isEmpty() ? null : marks.get(AopUtils.getMostSpecificMethod(called, type));
   }
 
   /**
@@ -81,9 +85,11 @@ final class LeaderMethods {
    *     infers the latter
    */
   void requireGuardable(Set<String> callbacks) {
-    elections.forEach(
-        (method, election) -> {
-          int nameBytes = election.getBytes(StandardCharsets.UTF_8).length;
+    // First, because Kotlin adds a static twin to a suspend function.
+    marks.keySet().forEach(this::requireEager);
+    marks.forEach(
+        (method, mark) -> {
+          int nameBytes = mark.value().getBytes(StandardCharsets.UTF_8).length;
           if (nameBytes < 1 || nameBytes > LONGEST_NAME_BYTES) {
             throw refusal(
                 method, "the election's name has " + nameBytes + " bytes; use 1 to 256 bytes");
@@ -103,6 +109,27 @@ final class LeaderMethods {
             reportUnguarded(method, CALLBACK);
           }
         });
+  }
+
+  /** The guard sees only the call, so the work must have begun when that returns. */
+  private void requireEager(Method method) {
+    if (KotlinDetector.isSuspendingFunction(method)) {
+      throw refusal(
+          method,
+          "a suspend function goes on outside its guard; remove 'suspend', and use runBlocking");
+    }
+    Class<?> result = method.getReturnType();
+    boolean isPublisher =
+        Flow.Publisher.class.isAssignableFrom(result)
+            || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null;
+    if (isPublisher && !CompletionStage.class.isAssignableFrom(result)) {
+      throw refusal(
+          method,
+          "the work of a "
+              + result.getSimpleName()
+              + " runs when somebody subscribes, outside its guard; wait for it in the method, or"
+              + " return a CompletableFuture");
+    }
   }
 
   private boolean isCallback(Method method, Set<String> callbacks) {
@@ -127,12 +154,12 @@ final class LeaderMethods {
   /** Whether a proxy of the interfaces of the class has all these methods. */
   boolean areInInterfaces() {
     List<Class<?>> interfaces = List.copyOf(ClassUtils.getAllInterfacesForClassAsSet(type));
-    return elections.keySet().stream().allMatch(method -> isIn(interfaces, method));
+    return marks.keySet().stream().allMatch(method -> isIn(interfaces, method));
   }
 
   /** Refuses what a proxy of these interfaces does not have. */
   void requireIn(List<Class<?>> interfaces) {
-    for (Method method : elections.keySet()) {
+    for (Method method : marks.keySet()) {
       if (!isIn(interfaces, method)) {
         reportUnguarded(
             method,
@@ -150,7 +177,7 @@ final class LeaderMethods {
 
   /** Refuses what a subclass cannot override. */
   void requireOverridableIn(Class<?> subclass) {
-    for (Method method : elections.keySet()) {
+    for (Method method : marks.keySet()) {
       if (Modifier.isFinal(type.getModifiers())) {
         reportUnguarded(
             method, "a proxy cannot extend a final class; remove 'final' from the class");
@@ -173,7 +200,7 @@ final class LeaderMethods {
 
   /** Reports a cause that concerns all these methods. */
   void reportUnguarded(String why) {
-    elections.keySet().forEach(method -> reportUnguarded(method, why));
+    marks.keySet().forEach(method -> reportUnguarded(method, why));
   }
 
   private void reportUnguarded(Method method, String why) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.palisade.guards.boot.library.PackagePrivateJob;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import java.util.concurrent.Flow;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Mono;
 
 /** An application does not start with a method that could run on an instance that does not lead. */
 class FencedLeaderRefusalsTest {
@@ -85,6 +87,20 @@ class FencedLeaderRefusalsTest {
     }
   }
 
+  static class Reactive {
+    @FencedLeader("job")
+    public Mono<String> work() {
+      return Mono.empty();
+    }
+  }
+
+  static class Publishing {
+    @FencedLeader("job")
+    public Flow.Publisher<String> work() {
+      return subscriber -> {};
+    }
+  }
+
   static class Nameless {
     @FencedLeader("")
     public void work() {}
@@ -130,6 +146,8 @@ class FencedLeaderRefusalsTest {
         arguments(Destroyed.class, "init and destroy methods"),
         arguments(OfAnotherPackage.class, "a package-private method of another package"),
         arguments(Primitive.class, "cannot return a primitive"),
+        arguments(Reactive.class, "the work of a Mono runs when somebody subscribes"),
+        arguments(Publishing.class, "the work of a Publisher runs when somebody subscribes"),
         arguments(Nameless.class, "name has 0 bytes"));
   }
 

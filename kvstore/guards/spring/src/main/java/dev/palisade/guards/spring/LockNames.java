@@ -5,12 +5,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Objects;
+import org.springframework.util.ClassUtils;
 
 /** The names of the fences for the keys of a registry. All instances must agree: never change. */
 final class LockNames {
   private static final int LONGEST_BYTES = 256;
 
   private LockNames() {}
+
+  /** The text of a key. That of {@link Object} would differ between instances for equal keys. */
+  static String textOf(Object key) {
+    Class<?> type = Objects.requireNonNull(key, "the key of a lock is null").getClass();
+    if (ClassUtils.getMethod(type, "toString", new Class<?>[0]).getDeclaringClass()
+        == Object.class) {
+      throw new IllegalArgumentException(
+          "a key of type %s has no text that all instances share; give a string, or implement toString"
+              .formatted(type.getTypeName()));
+    }
+    return key.toString();
+  }
 
   /**
    * Prefix and key if they fit. Otherwise as much of them as fits before {@code #} and the SHA-256

@@ -5,6 +5,7 @@ import dev.palisade.client.FencedLock;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.DistributedLock;
 
 /** A lock of the store as Spring Integration knows it, with its fencing token. */
@@ -22,10 +23,6 @@ public final class PalisadeLock implements DistributedLock {
 
   boolean isHeldByCurrentThread() {
     return lock.isHeldByCurrentThread();
-  }
-
-  boolean isIdle() {
-    return lock.isIdle();
   }
 
   @Override
@@ -66,5 +63,16 @@ public final class PalisadeLock implements DistributedLock {
   @Override
   public Condition newCondition() {
     return lock.newCondition();
+  }
+
+  /** Equal objects are the same lock. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof PalisadeLock same && same.lock.equals(lock);
+  }
+
+  @Override
+  public int hashCode() {
+    return lock.hashCode();
   }
 }

@@ -3,9 +3,6 @@ package dev.palisade.guards.spring;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /**
@@ -13,13 +10,9 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  * thread lives, so there is no need to call {@link #renewLock}. Safe for many threads.
  */
 public final class PalisadeLockRegistry implements RenewableLockRegistry<PalisadeLock> {
-  /** Locks that nobody uses are forgotten beyond this number, the least recently used first. */
-  private static final int CAPACITY = 10_000;
-
   private final PalisadeClient client;
   private final String prefix;
   private final AcquireOptions options;
-  private final Map<String, PalisadeLock> locks = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Locks are named {@code spring/} and their key, with a TTL of 10 s. */
   public PalisadeLockRegistry(PalisadeClient client) {
@@ -38,23 +31,12 @@ public final class PalisadeLockRegistry implements RenewableLockRegistry<Palisad
    *
    * @param lockKey its text names the lock; if the name would exceed 256 bytes, a hash replaces its
    *     end
+   * @throws IllegalArgumentException if the class of the key has no {@code toString} of its own
    */
   @Override
   public PalisadeLock obtain(Object lockKey) {
-    String name = LockNames.of(prefix, String.valueOf(lockKey));
-    synchronized (locks) {
-      PalisadeLock lock =
-          locks.computeIfAbsent(name, each -> new PalisadeLock(client.locks().get(each, options)));
-      forgetOne();
-      return lock;
-    }
-  }
-
-  private void forgetOne() {
-    Iterator<PalisadeLock> eldest = locks.values().iterator();
-    if (locks.size() > CAPACITY && eldest.next().isIdle()) {
-      eldest.remove();
-    }
+    return new PalisadeLock(
+        client.locks().get(LockNames.of(prefix, LockNames.textOf(lockKey)), options));
   }
 
   /**

@@ -3,9 +3,17 @@ package dev.palisade.guards.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LockNamesTest {
+  @Test
+  void aKeyNeedsATextThatAllInstancesShare() {
+    assertThat(LockNames.textOf(List.of(7, "a"))).isEqualTo("[7, a]");
+    assertThatThrownBy(() -> LockNames.textOf(new byte[] {7})).hasMessageContaining("type byte[]");
+    assertThatThrownBy(() -> LockNames.textOf(new Object())).hasMessageContaining("toString");
+  }
+
   @Test
   void aKeyThatFitsIsTheNameOfItsFence() {
     assertThat(LockNames.of("spring/", "k".repeat(249))).isEqualTo("spring/" + "k".repeat(249));
