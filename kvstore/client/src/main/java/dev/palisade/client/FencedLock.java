@@ -171,8 +171,9 @@ public final class FencedLock implements Lock {
    * Releases the lock, or one of several holds.
    *
    * @throws IllegalMonitorStateException if this thread does not hold it
-   * @throws LeaseLostException if the lock was lost before: what the thread did last was not
-   *     protected, except for writes that carried the token. The lock is released in any case
+   * @throws LeaseLostException at the last hold, if the client has learnt of a loss: what the
+   *     thread did last was not protected, except for writes that carried the token. The lock is
+   *     released in any case
    */
   @Override
   public void unlock() {

@@ -264,6 +264,11 @@ final class KeptLeases implements AutoCloseable {
     return calls.mayWait() && renewals().mayWait();
   }
 
+  /** Whether the caller is a listener for which a close that has begun may be waiting. */
+  boolean mayAwaitCaller() {
+    return closed && IN_LISTENER.get() != null;
+  }
+
   /** Tells all holders, lets them stop their work, and ends their leases. */
   @Override
   public void close() {
@@ -290,9 +295,7 @@ final class KeptLeases implements AutoCloseable {
   }
 
   private void finish(List<KeptLease> open, List<CompletableFuture<?>> stopped) {
-    if (IN_LISTENER.get() == null) { // A listener could wait for itself.
-      Waiting.quietly(allOf(stopped), LISTENER_PATIENCE);
-    }
+    Waiting.quietly(allOf(stopped), LISTENER_PATIENCE);
     List<KeptLease> left = open;
     for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
       before = left.size();

@@ -28,8 +28,8 @@ public final class Locks {
    * Takes a lock as {@link #acquire} does, runs the work, and releases the lock however the work
    * ends.
    *
-   * @throws LeaseLostException also if the work has returned, but the lock was lost meanwhile. Only
-   *     the writes that carried the token were protected then
+   * @throws LeaseLostException also if the work has returned, but the client has learnt of a loss
+   *     meanwhile. Only the writes that carried the token were protected then
    */
   public <E extends Exception> void run(String name, AcquireOptions options, LockedWork<E> work)
       throws E {

@@ -37,6 +37,11 @@ final class Ownership {
     return elections;
   }
 
+  /** See {@link KeptLeases#mayAwaitCaller}. */
+  boolean mayAwaitCaller() {
+    return kept.mayAwaitCaller();
+  }
+
   /** Ends all leases and tells their holders. */
   void close() {
     kept.close();

@@ -385,6 +385,9 @@ public final class PalisadeClient implements AutoCloseable {
    */
   @Override
   public void close() {
+    if (ownership.mayAwaitCaller()) {
+      return; // Any other thread waits too: it may be about to end the JVM.
+    }
     ownership.close();
     views.close();
     watches.close();

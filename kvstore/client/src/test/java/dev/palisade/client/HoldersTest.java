@@ -253,6 +253,32 @@ final class HoldersTest {
   }
 
   @Test
+  void aListenerThatClosesAClosingClientCutsNoOtherShort() {
+    CompletableFuture<String> hasClosedAgain = new CompletableFuture<>();
+    CompletableFuture<Integer> placesAfterLastWrite = new CompletableFuture<>();
+    client
+        .leases()
+        .grant(Duration.ofHours(1))
+        .onLost(
+            reason -> {
+              client.close();
+              hasClosedAgain.complete("");
+            });
+    client
+        .locks()
+        .acquire("job", FOR_LONG)
+        .onLost(
+            reason -> {
+              client.put("state", hasClosedAgain.join());
+              placesAfterLastWrite.complete(store.places());
+            });
+
+    client.close();
+
+    assertThat(placesAfterLastWrite).isCompletedWithValue(1);
+  }
+
+  @Test
   void theThreadOfAListenerEndsWithItsClient() throws Exception {
     CompletableFuture<Thread> listener = new CompletableFuture<>();
     client

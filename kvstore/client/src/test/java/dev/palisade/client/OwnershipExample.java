@@ -101,14 +101,14 @@ final class OwnershipExample {
             scheduler.stop();
           }
         };
-    Leadership leadership = client.elections().join("scheduler", "node-7", listener);
-    try {
-      serveRequests();
-      Optional<Leader> leader = client.elections().leader("scheduler");
-      System.out.println(leader.map(Leader::name).orElse("nobody") + " leads");
-    } finally {
-      scheduler.stop(); // Before the next candidate leads.
-      leadership.close();
+    try (Leadership leadership = client.elections().join("scheduler", "node-7", listener)) {
+      try {
+        serveRequests();
+        Optional<Leader> leader = client.elections().leader("scheduler");
+        System.out.println(leader.map(Leader::name).orElse("nobody") + " leads");
+      } finally {
+        scheduler.shutDown(); // It starts no more, and has stopped before the next candidate leads.
+      }
     }
     // end
   }
@@ -116,8 +116,17 @@ final class OwnershipExample {
   private static void serveRequests() {}
 
   private static final class Scheduler {
-    void start(FenceToken token) {
-      System.out.println("schedules with a token of " + token.fence());
+    private boolean isShutDown;
+
+    synchronized void start(FenceToken token) {
+      if (!isShutDown) {
+        System.out.println("schedules with a token of " + token.fence());
+      }
+    }
+
+    synchronized void shutDown() {
+      isShutDown = true;
+      stop();
     }
 
     void stop() {

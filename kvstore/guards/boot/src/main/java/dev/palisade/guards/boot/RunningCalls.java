@@ -22,28 +22,46 @@ final class RunningCalls {
   final class Call {
     private final String election;
     private final @Nullable Call outer;
+    private final boolean declines;
 
     /** Null once the method has returned, and if it declines interrupts. */
     private @Nullable Thread interruptible;
 
     private boolean wasInterrupted;
 
+    /** The calls within this one that decline interrupts. Its own interrupt waits for them. */
+    private int declining;
+
     private Call(FencedLeader mark, @Nullable Call outer) {
       election = mark.value();
       this.outer = outer;
-      interruptible = mark.interrupt() ? Thread.currentThread() : null;
+      declines = !mark.interrupt();
+      interruptible = declines ? null : Thread.currentThread();
+      for (Call each = outer; declines && each != null; each = each.outer) {
+        each.countDeclining(1);
+      }
+    }
+
+    private synchronized void countDeclining(int more) {
+      declining += more;
     }
 
     private synchronized void interrupt() {
       if (interruptible != null) {
         wasInterrupted = true;
-        interruptible.interrupt();
+        if (declining == 0) {
+          interruptible.interrupt();
+        }
       }
     }
 
     /** The method has returned this, or null if it threw. On the thread of the call. */
     void returned(@Nullable Object result) {
-      clearInterrupt();
+      boolean wasCleared = clearInterrupt();
+      for (Call each = outer; (wasCleared || declines) && each != null; each = each.outer) {
+        each.countDeclining(declines ? -1 : 0);
+        each.repeatInterrupt();
+      }
       if (result instanceof CompletionStage<?> stage) {
         stage.whenComplete((value, failure) -> end(this));
       } else if (result instanceof Future<?> future) {
@@ -54,17 +72,12 @@ final class RunningCalls {
     }
 
     /** The interrupt was meant for this call, and not for what the thread does next. */
-    private void clearInterrupt() {
-      synchronized (this) {
-        interruptible = null;
-        if (!wasInterrupted) {
-          return;
-        }
+    private synchronized boolean clearInterrupt() {
+      interruptible = null;
+      if (wasInterrupted) {
+        boolean unused = Thread.interrupted();
       }
-      boolean unused = Thread.interrupted();
-      for (Call each = outer; each != null; each = each.outer) {
-        each.repeatInterrupt();
-      }
+      return wasInterrupted;
     }
 
     private synchronized void repeatInterrupt() {
@@ -84,12 +97,12 @@ final class RunningCalls {
   }
 
   /**
-   * Notes a call on this thread; null if the application has stopped.
+   * Notes a call on this thread; null if the application stops.
    *
    * @param outer the guarded call within which it runs
    */
   synchronized @Nullable Call begin(FencedLeader mark, @Nullable Call outer) {
-    if (drained != null && running.isEmpty()) {
+    if (drained != null && outer == null) {
       return null;
     }
     Call call = new Call(mark, outer);
@@ -117,7 +130,7 @@ final class RunningCalls {
     all.stream().filter(call -> call.election.equals(election)).forEach(Call::interrupt);
   }
 
-  /** Completes once no call runs; after that, none begins. Running calls may still make others. */
+  /** Completes once no call runs. From now on, only a running call can make another. */
   synchronized CompletableFuture<Void> drain() {
     CompletableFuture<Void> over = new CompletableFuture<>();
     if (running.isEmpty()) {

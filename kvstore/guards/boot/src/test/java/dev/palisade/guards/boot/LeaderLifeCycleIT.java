@@ -91,7 +91,9 @@ class LeaderLifeCycleIT {
                   };
               FutureTask<Boolean> flagAfterwards =
                   inBackground(() -> jobs.run(untilInterrupted) && Thread.interrupted());
-              FutureTask<String> declining = inBackground(() -> jobs.runToItsEnd(untilAllowed));
+              Callable<String> outer =
+                  () -> jobs.runToItsEnd(untilAllowed) + " " + Thread.interrupted();
+              FutureTask<String> declining = inBackground(() -> jobs.run(outer));
               running.await();
 
               cluster.endLeases();
@@ -99,7 +101,7 @@ class LeaderLifeCycleIT {
               assertThat(flagAfterwards).succeedsWithin(PATIENCE).isEqualTo(false);
               onceItLeads(context);
               mayGoOn.countDown();
-              assertThat(declining).succeedsWithin(PATIENCE).isEqualTo("finished");
+              assertThat(declining).succeedsWithin(PATIENCE).isEqualTo("finished true");
             });
   }
 
@@ -110,7 +112,6 @@ class LeaderLifeCycleIT {
             context -> {
               Jobs jobs = onceItLeads(context);
               PalisadeClient client = context.getBean(PalisadeClient.class);
-              FencedLeaders leaders = context.getBean(FencedLeaders.class);
               FenceToken token = jobs.run(FencedLeaders::currentToken);
               CompletableFuture<String> rest = jobs.run(CompletableFuture::new);
               CountDownLatch running = new CountDownLatch(1);
@@ -125,7 +126,7 @@ class LeaderLifeCycleIT {
 
               Thread closing = new Thread(context::close);
               closing.start();
-              await("it stops").atMost(PATIENCE).until(() -> !leaders.isRunning());
+              await("it stops").atMost(PATIENCE).until(() -> jobs.run(() -> true) == null);
               mayGoOn.countDown();
 
               assertThat(method).succeedsWithin(PATIENCE);
