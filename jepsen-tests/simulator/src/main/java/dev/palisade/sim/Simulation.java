@@ -96,7 +96,8 @@ public final class Simulation {
     boolean isWatched = isWhole || profile == Profile.WATCHES;
     boolean isLong = profile == Profile.ENDURANCE;
     isSlow = profile == Profile.STARVED || profile == Profile.ZONES;
-    settings = withSpares(settings, profile);
+    settings =
+        withSpares(profile == Profile.APPLICATIONS ? settings.forMoreWrites() : settings, profile);
     settings =
         grows ? settings.grownFromOne() : isLong || isSlow ? settings.forLongRuns() : settings;
     world = new World(seed, settings, scenario.settings(), listener);

@@ -138,6 +138,36 @@ public record Settings(
         busyness);
   }
 
+  /**
+   * The same settings for a log that grows faster. A leader gives a fetch up after 16 newer
+   * snapshots. With slow turns, the smallest chunks and the most frequent snapshots, no follower
+   * could finish one.
+   */
+  public Settings forMoreWrites() {
+    if (snapshotTurnNanos <= 1_000_000 || snapshots.logBytes() > 1_000) {
+      return this;
+    }
+    int chunkBytes = Math.max(2_000, snapshots.chunkBytes());
+    return new Settings(
+        nodes,
+        spares,
+        segmentBytes,
+        tailCacheBytes,
+        storeFlushChance,
+        applyStallChance,
+        largeValueChance,
+        new SnapshotOptions(snapshots.logBytes(), snapshots.keepLogBytes(), chunkBytes),
+        compareEveryNanos,
+        oldProgramChance,
+        snapshotTurnNanos,
+        limits,
+        maxDriftPpm,
+        maxOffsetMillis,
+        clocksAreSet,
+        detectors,
+        busyness);
+  }
+
   /** The same settings with these failure detectors on each node. */
   public Settings withDetectors(DetectorSettings used) {
     return forDetection(nodes, spares, used, busyness);
