@@ -125,6 +125,8 @@ public final class Leadership implements AutoCloseable {
       return;
     }
     held = handle;
+    // First, so that a client that closes waits for whatever onElected starts.
+    handle.kept().onLostUntil(reason -> revoked(handle, reason));
     long ordinal = ++elections;
     tell(
         () -> {
@@ -133,7 +135,6 @@ public final class Leadership implements AutoCloseable {
             listener.onElected(handle.token());
           }
         });
-    handle.kept().onLostUntil(reason -> revoked(handle, reason));
   }
 
   /** Neither a successor nor its own next turn begins early while the listener stops the work. */
