@@ -110,9 +110,14 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-    if (statusCalls.add(new LoopObserver<>(caller, clients), request.getWithTermStarts())) {
+    if (statusCalls.add(new LoopObserver<>(caller, clients), request)) {
       // A client that misses an answer asks for this before it sends its next renewal.
-      look(statusCalls::refuse, true, () -> statusCalls.answer(statusNow()));
+      look(
+          statusCalls::refuse,
+          true,
+          () ->
+              statusCalls.answer(
+                  () -> briefOf(replica.status(), replica.membership()).build(), this::statusNow));
     }
   }
 
@@ -243,19 +248,25 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         .build();
   }
 
+  private StatusResponse.Builder briefOf(Status status, Membership membership) {
+    NodeId leader = status.leader();
+    return StatusResponse.newBuilder()
+        .setNode(config.self().value())
+        .setRole(RecentEvents.nameOf(status.role()))
+        .setTerm(status.term())
+        .setLeader(leader == null ? 0 : leader.value())
+        .addAllMembers(WireMembers.of(membership));
+  }
+
   private StatusResponse statusNow() {
     Status status = replica.status();
-    NodeId leader = status.leader();
+    Membership membership = replica.membership();
     KvStateMachine stateMachine = state.machine();
     Progress progress = stateMachine.progress();
     NodeReadings readings = figures.readings();
     StatusResponse.Builder response =
-        StatusResponse.newBuilder()
-            .setNode(config.self().value())
+        briefOf(status, membership)
             .setClusterId(config.clusterId())
-            .setRole(RecentEvents.nameOf(status.role()))
-            .setTerm(status.term())
-            .setLeader(leader == null ? 0 : leader.value())
             .setLastIndex(status.lastIndex())
             .setDurableIndex(status.durableIndex())
             .setOverwrittenEntries(status.overwrittenEntries())
@@ -291,9 +302,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     if (compared != null && status.role() == RoleName.LEADER) {
       response.setCompared(wire(compared));
     }
-    Membership membership = replica.membership();
     response
-        .addAllMembers(WireMembers.of(membership))
         .setJoint(membership.isJoint())
         .addAllEvictions(evictions.states())
         .setFeatureLevel(membership.featureLevel())

@@ -1,11 +1,15 @@
 package dev.palisade.kv.server.service;
 
+import com.google.protobuf.UnknownFieldSet;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.StatusResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -13,7 +17,7 @@ import java.util.function.Supplier;
  * builds one status between two batches, however many calls there are. Thread-safe.
  */
 final class StatusCalls {
-  private record Call(LoopObserver<StatusResponse> observer, boolean wantsTerms) {}
+  private record Call(LoopObserver<StatusResponse> observer, StatusRequest request) {}
 
   private final Supplier<KvStateMachine> machine;
   private List<Call> waiting = new ArrayList<>();
@@ -23,8 +27,11 @@ final class StatusCalls {
   }
 
   /** Adds a call; returns true if it is the first one, which must ask for the status. */
-  synchronized boolean add(LoopObserver<StatusResponse> call, boolean wantsTerms) {
-    waiting.add(new Call(call, wantsTerms));
+  synchronized boolean add(LoopObserver<StatusResponse> call, StatusRequest request) {
+    waiting.add(
+        new Call(
+            call,
+            request.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build()));
     return waiting.size() == 1;
   }
 
@@ -34,11 +41,18 @@ final class StatusCalls {
     return calls;
   }
 
-  void answer(StatusResponse status) {
-    List<Call> calls = take();
-    StatusResponse withTerms =
-        calls.stream().anyMatch(Call::wantsTerms) ? withTerms(status) : status;
-    calls.forEach(call -> call.observer.answer(call.wantsTerms ? withTerms : status));
+  /** Builds each form that a call wants once. */
+  void answer(Supplier<StatusResponse> brief, Supplier<StatusResponse> whole) {
+    Map<StatusRequest, StatusResponse> built = new HashMap<>();
+    for (Call call : take()) {
+      call.observer.answer(
+          built.computeIfAbsent(
+              call.request,
+              wish ->
+                  wish.getWithTermStarts()
+                      ? withTerms(whole.get())
+                      : (wish.getBrief() ? brief : whole).get()));
+    }
   }
 
   private StatusResponse withTerms(StatusResponse status) {
