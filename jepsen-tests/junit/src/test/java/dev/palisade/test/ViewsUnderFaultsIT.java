@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.View;
+import dev.palisade.client.WatchIterator;
+import dev.palisade.client.WatchOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,6 +34,26 @@ class ViewsUnderFaultsIT {
         await().atMost(PATIENCE).until(view::isInTouch);
       }
       cluster.heal();
+    }
+  }
+
+  /** The pings of gRPC alone would need 13 s. */
+  @Test
+  void soDoesAWatch(TestCluster cluster, PalisadeClient writer) {
+    TestNode node = cluster.followers().get(0);
+    PalisadeClient client = cluster.newClient(settings -> settings.endpoints(node.endpoint()));
+    long before = writer.put("a", "1").revision();
+    try (WatchIterator changes =
+        client.watch(KeyRange.all(), WatchOptions.after(before)).iterator()) {
+      for (int i = 0; i < 3; i++) { // Meanwhile, it learns the other members.
+        writer.put("a", "2");
+        assertThat(changes.poll(PATIENCE)).isPresent();
+      }
+
+      node.pause();
+      writer.put("a", "3");
+
+      assertThat(changes.poll(Duration.ofSeconds(10))).isPresent();
     }
   }
 

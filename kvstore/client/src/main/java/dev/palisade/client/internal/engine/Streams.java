@@ -10,6 +10,9 @@ public interface Streams {
   /** Asks a node for its status; the listener gets one answer or one failure. */
   void askStatus(String endpoint, long timeoutMillis, StatusListener listener);
 
+  /** Connects to a node that may lead later, unless there is a connection. */
+  default void prepare(String endpoint) {}
+
   /** Ends the connection to an endpoint and all its streams; the next use opens a new one. */
   void dropConnection(String endpoint);
 

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The engine's connections over gRPC. */
 final class GrpcStreams implements Streams {
+  static final StatusRequest BRIEF_STATUS = StatusRequest.newBuilder().setBrief(true).build();
+
   private final Loop loop;
   private final Channels channels;
 
@@ -28,7 +30,12 @@ final class GrpcStreams implements Streams {
   public void askStatus(String endpoint, long timeoutMillis, StatusListener listener) {
     NodeGrpc.newStub(channels.to(endpoint))
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-        .status(StatusRequest.getDefaultInstance(), new Answer(endpoint, listener));
+        .status(BRIEF_STATUS, new Answer(endpoint, listener));
+  }
+
+  @Override
+  public void prepare(String endpoint) {
+    var unused = channels.to(endpoint).getState(true);
   }
 
   @Override

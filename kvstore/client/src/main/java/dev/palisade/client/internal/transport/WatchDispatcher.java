@@ -27,13 +27,14 @@ public final class WatchDispatcher implements AutoCloseable {
       Loop loop, EngineSettings settings, @Nullable String httpProxy, Identity identity) {
     this.loop = loop;
     channels = new Channels(loop, settings.connectMillis(), httpProxy, identity);
+    SilentNodes silent = new SilentNodes(loop);
     engine =
         new WatchEngine(
             settings,
             loop,
             () -> ThreadLocalRandom.current().nextLong(),
             new GrpcStreams(loop, channels),
-            endpoint -> new GrpcChangeStream(channels, endpoint, loop));
+            endpoint -> new GrpcChangeStream(channels, endpoint, loop, silent));
   }
 
   /**
