@@ -231,7 +231,7 @@ final class Acquisition {
     boolean isTaken = false;
     try {
       probes.granted();
-      lease.afterRenewal(new TakenCheck(leases, wish.kind(), lease, held.place()));
+      lease.checkBy(new TakenCheck(leases, wish.kind(), lease, held.place()));
       FenceToken token =
           wish.kind().tokenOf(lease.id(), leases.clusterOf(lease), held.place().token());
       isTaken = result.complete(new LockHandle(token, lease, calls));

@@ -5,8 +5,10 @@ import dev.palisade.client.internal.transport.SharedThreads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,11 @@ final class CallbackWatch {
   private static final int LOOKS_UNTIL_REPORTED = 100;
 
   private static final String HELD_UP = "the client's thread is held up";
+
+  /** Those that want a look. They share one timer, because a process may have many clients. */
+  private static final Queue<CallbackWatch> DUE = new ConcurrentLinkedQueue<>();
+
+  private static final AtomicBoolean HAS_TIMER = new AtomicBoolean();
 
   private final @Nullable EngineThread engine;
   private final Set<Awaited> awaited = ConcurrentHashMap.newKeySet();
@@ -113,8 +120,20 @@ final class CallbackWatch {
 
   private void lookSoon() {
     if (!willLook.get() && willLook.compareAndSet(false, true)) {
-      SharedThreads.get().after(LOOK_MILLIS, this::look);
+      DUE.add(this);
+      if (HAS_TIMER.compareAndSet(false, true)) {
+        SharedThreads.get().after(LOOK_MILLIS, CallbackWatch::lookAtAll);
+      }
     }
+  }
+
+  private static void lookAtAll() {
+    HAS_TIMER.set(false);
+    List<CallbackWatch> due = new ArrayList<>();
+    for (CallbackWatch each = DUE.poll(); each != null; each = DUE.poll()) {
+      due.add(each);
+    }
+    due.forEach(CallbackWatch::look);
   }
 
   /** Runs no code of the application, not even its handlers of the log: that may block too. */

@@ -24,7 +24,7 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   private volatile LeaseWindow window;
   private volatile Probes probes = Probes.NONE;
-  private volatile Runnable afterRenewal = () -> {};
+  private volatile @Nullable TakenCheck check;
   private volatile @Nullable CompletableFuture<Boolean> revoked;
 
   /** The lock that it serves; null for a lease of the program. */
@@ -94,9 +94,9 @@ final class KeptLease implements LeaseKeeper.Holder {
     probes = probes.and(another);
   }
 
-  /** Runs after each renewal, on the keeper's thread. */
-  void afterRenewal(Runnable action) {
-    afterRenewal = action;
+  /** Runs this check with each renewal. */
+  void checkBy(TakenCheck taken) {
+    check = taken;
   }
 
   /** Calls a listener when the lease is lost, or at once if it already is. */
@@ -243,13 +243,20 @@ final class KeptLease implements LeaseKeeper.Holder {
   public boolean wantsRenewal() {
     AtomicBoolean isHealthy = new AtomicBoolean();
     leases.renewals().watch().run(() -> isHealthy.set(probes.isHealthy()));
+    TakenCheck taken = check;
+    if (isHealthy.get() && taken != null) {
+      taken.renewing();
+    }
     return isHealthy.get();
   }
 
   @Override
   public void renewed(LeaseWindow next) {
     window = next;
-    afterRenewal.run();
+    TakenCheck taken = check;
+    if (taken != null) {
+      taken.renewed();
+    }
   }
 
   @Override

@@ -283,7 +283,7 @@ public final class PalisadeClientBuilder {
 
   /** Renewals and releases need no session: they can be sent as often as necessary. */
   private Supplier<EngineThread> renewals(Identity identity) {
-    EngineSettings settings = settings(0);
+    EngineSettings settings = settings(0).frugal();
     String proxy = httpProxy;
     return () -> new Dispatcher(settings, proxy, identity);
   }

@@ -6,9 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks whether a holder still has its lock, and asks again until the store answers. A forced grant
  * ends the place but not the lease; so do a restore, and the deletion of the holder's key.
- * Thread-safe.
+ *
+ * <p>The question shares its message with a renewal. Its answer counts after that of the renewal,
+ * which knows better why a lock has ended with its lease. Answers come on the keeper's thread.
  */
-final class TakenCheck implements Runnable {
+final class TakenCheck {
   private static final long PAUSE_MILLIS = 250;
 
   private final KeptLeases leases;
@@ -19,6 +21,9 @@ final class TakenCheck implements Runnable {
   /** Counts the runs, so that only the newest one is repeated. */
   private final AtomicInteger runs = new AtomicInteger();
 
+  private boolean isRenewing;
+  private @Nullable LossReason found;
+
   TakenCheck(KeptLeases leases, LockKind kind, KeptLease lease, LockKind.Place place) {
     this.leases = leases;
     this.kind = kind;
@@ -26,9 +31,25 @@ final class TakenCheck implements Runnable {
     this.place = place;
   }
 
-  @Override
-  public void run() {
+  /** A renewal is about to be sent. */
+  void renewing() {
+    isRenewing = true;
     ask(runs.incrementAndGet());
+  }
+
+  /** The lease lives on. */
+  void renewed() {
+    isRenewing = false;
+    if (found != null) {
+      lease.end(found);
+    }
+  }
+
+  private void lose(LossReason reason) {
+    found = reason;
+    if (!isRenewing) {
+      lease.end(reason);
+    }
   }
 
   private void ask(int run) {
@@ -44,12 +65,12 @@ final class TakenCheck implements Runnable {
   private void onAnswer(int run, LockKind.Place answer, @Nullable Throwable failure) {
     if (failure == null) {
       if (answer.token() == 0) {
-        lease.end(LossReason.TAKEN);
+        lose(LossReason.TAKEN);
       }
     } else if (failure instanceof LeaseLostException lost) {
-      lease.end(lost.reason());
+      lose(lost.reason());
     } else if (failure instanceof ClusterChangedException) {
-      lease.end(LossReason.CLUSTER_CHANGED);
+      lose(LossReason.CLUSTER_CHANGED);
     } else if (Refusals.isTemporary(failure)) {
       long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, leases.platform());
       leases.platform().after(pauseMillis, () -> ask(run));

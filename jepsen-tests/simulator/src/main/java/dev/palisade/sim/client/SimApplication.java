@@ -51,9 +51,10 @@ final class SimApplication implements Platform {
 
   private SimEngineThread connect(long sessionMillis, OutcomeCounts counts) {
     List<String> endpoints = world.nodes().stream().map(SimNode::endpoint).toList();
+    EngineSettings settings = new EngineSettings(endpoints, 500, 250, sessionMillis);
     return new SimEngineThread(
         new ClientEngine(
-            new EngineSettings(endpoints, 500, 250, sessionMillis),
+            sessionMillis == 0 ? settings.frugal() : settings,
             machine,
             rng::next,
             new PausedStreams(new SimStreams(world, rng, counts), machine)),

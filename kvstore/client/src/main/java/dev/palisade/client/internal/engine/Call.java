@@ -76,6 +76,9 @@ public abstract class Call {
   /** The leader should have answered by now: {@link Link#leaderCalls} counts it. */
   boolean isOwed;
 
+  /** False for a call of the engine itself. */
+  boolean isOfProgram;
+
   /** When it may be sent again after OVERLOADED. */
   long notBeforeNanos;
 

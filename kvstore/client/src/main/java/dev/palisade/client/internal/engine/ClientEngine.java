@@ -27,14 +27,19 @@ import java.util.random.RandomGenerator;
  * <p>Not thread-safe: one thread brings calls, timers and the events of streams.
  */
 public final class ClientEngine {
+  /** After this long without a call, only the engine's own calls are left. */
+  private static final long IDLE_NANOS = 10_000_000_000L;
+
+  private static final long FRUGAL_TICK_NANOS = 16 * DeadlineWheel.SLOT_NANOS;
+
   private final Timers timers;
+  private final EngineSettings settings;
   private final LeaderTracker tracker;
   private final SessionKeeper sessions;
   private final Outbox outbox;
   private final DeadlineWheel deadlines;
   private final Backpressure backpressure;
   private final Hedges hedges;
-  private final Runnable tick = this::tick;
   private final Runnable flush = this::flush;
 
   /** Calls of the current message that go back to the outbox. */
@@ -43,12 +48,22 @@ public final class ClientEngine {
   private volatile EngineCounts counts = EngineCounts.NONE;
   private boolean anyExpired;
   private boolean ticking;
+
+  /** Counts the timers of ticks; only the newest one counts. */
+  private long ticks;
+
+  /** When a call of the program was last pending. */
+  private long lastCallNanos;
+
+  private int pendingCalls;
   private long arrivals;
   private boolean closed;
 
   public ClientEngine(
       EngineSettings settings, Timers timers, RandomGenerator random, Streams streams) {
     this.timers = timers;
+    this.settings = settings;
+    lastCallNanos = timers.nanoTime();
     deadlines = new DeadlineWheel(timers.nanoTime());
     tracker = new LeaderTracker(settings, timers, random, streams, this);
     sessions = new SessionKeeper(timers, settings.sessionTtlMillis(), this);
@@ -68,9 +83,31 @@ public final class ClientEngine {
       counts = counts.withThrottled();
       call.reject(Throttle.REFUSAL);
     } else {
+      boolean wasFrugal = isFrugal();
+      call.isOfProgram = true;
+      pendingCalls++;
+      if (wasFrugal && !isFrugal()) {
+        ticking = false;
+        tracker.hurry();
+      }
       accept(call);
       hedges.added(call);
     }
+  }
+
+  /** Whether saving work matters more than time: it renews leases, or only keeps its session. */
+  boolean isFrugal() {
+    return settings.isFrugal() || isIdle();
+  }
+
+  /** Whether it only keeps its session. */
+  boolean isIdle() {
+    return pendingCalls == 0 && timers.nanoTime() - lastCallNanos > IDLE_NANOS;
+  }
+
+  private void tickLater() {
+    long number = ++ticks;
+    timers.schedule(() -> tick(number), isFrugal() ? FRUGAL_TICK_NANOS : DeadlineWheel.SLOT_NANOS);
   }
 
   private void accept(Call call) {
@@ -80,7 +117,7 @@ public final class ClientEngine {
     outbox.add(call);
     if (!ticking) {
       ticking = true;
-      timers.schedule(tick, DeadlineWheel.SLOT_NANOS);
+      tickLater();
     }
   }
 
@@ -359,8 +396,8 @@ public final class ClientEngine {
     outbox.sweep();
   }
 
-  private void tick() {
-    if (closed) {
+  private void tick(long number) {
+    if (closed || number != ticks) {
       return;
     }
     long nowNanos = timers.nanoTime();
@@ -375,7 +412,7 @@ public final class ClientEngine {
       return;
     }
     // Runs first, so that deadlines hold even if the rest fails.
-    timers.schedule(tick, DeadlineWheel.SLOT_NANOS);
+    tickLater();
     outbox.unpark(nowNanos);
     tracker.checkForSilence(nowNanos);
     flush();
@@ -426,6 +463,10 @@ public final class ClientEngine {
       link.remove(call);
     }
     call.end();
+    if (call.isOfProgram) {
+      pendingCalls--;
+      lastCallNanos = timers.nanoTime();
+    }
     sessions.onEnded(call);
   }
 }

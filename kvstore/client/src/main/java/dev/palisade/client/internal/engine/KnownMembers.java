@@ -21,12 +21,14 @@ final class KnownMembers {
   private final Streams streams;
   private List<String> named = List.of();
   private long nextRefreshNanos;
+  private long prepareNanos;
 
   KnownMembers(EngineSettings settings, Timers timers, Streams streams) {
     this.settings = settings;
     this.timers = timers;
     this.streams = streams;
     nextRefreshNanos = timers.nanoTime();
+    prepareNanos = nextRefreshNanos;
   }
 
   /** All known addresses. */
@@ -43,6 +45,11 @@ final class KnownMembers {
     }
   }
 
+  /** The leader may have failed, so connections that nobody needs yet must wait. */
+  void prepareLater() {
+    prepareNanos = timers.nanoTime() + LeaderTracker.RUSH_NANOS;
+  }
+
   /** Asks this leader for the members, unless the client did so a short while ago. */
   void refresh(String leader) {
     long now = timers.nanoTime();
@@ -57,6 +64,10 @@ final class KnownMembers {
           @Override
           public void answered(StatusResponse status) {
             named(endpoints(status));
+            if (settings.isFrugal() && now - prepareNanos >= 0) {
+              // After a failover, all holders would connect within the same seconds.
+              endpoints(status).forEach(streams::prepare);
+            }
           }
 
           @Override

@@ -3,10 +3,13 @@ package dev.palisade.client.internal.engine;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.StatusResponse;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -26,6 +29,7 @@ final class LeaderSearch {
   private final LeaderTracker tracker;
 
   private final Set<String> asked = new LinkedHashSet<>();
+  private final Queue<String> inReserve = new ArrayDeque<>();
   private final Set<String> askedPatiently = new LinkedHashSet<>();
   private final Map<String, Long> claims = new LinkedHashMap<>();
   private final Map<String, String> said = new LinkedHashMap<>();
@@ -71,6 +75,39 @@ final class LeaderSearch {
           decide();
         },
         doubtNanos);
+  }
+
+  /**
+   * As {@link #start}, but each connection costs both sides much more than a question. So it asks
+   * the next node only if one fails, or no leader is found for a while.
+   */
+  void startInTurn(List<String> endpoints, long doubted, long doubtNanos) {
+    inReserve.addAll(endpoints);
+    start(List.of(), doubted, doubtNanos);
+    widen(statusMillis * 1_000_000);
+  }
+
+  void askAll() {
+    while (!over && !inReserve.isEmpty()) {
+      askNext();
+    }
+  }
+
+  private void widen(long patienceNanos) {
+    askNext();
+    if (!over && !inReserve.isEmpty()) {
+      timers.schedule(() -> widen(4 * patienceNanos), patienceNanos);
+    }
+  }
+
+  private void askNext() {
+    while (!over && !inReserve.isEmpty()) {
+      String endpoint = inReserve.remove();
+      if (asked.add(endpoint)) {
+        ask(endpoint, new Backoff(random));
+        return;
+      }
+    }
   }
 
   /** The last answer of each node, as text for people. */
@@ -188,6 +225,7 @@ final class LeaderSearch {
       wrongPorts.remove(endpoint);
       tracker.circuits().failed(endpoint);
       said.put(endpoint, "does not answer (" + reason + ")");
+      askNext();
     }
   }
 

@@ -2,7 +2,10 @@ package dev.palisade.client.internal.engine;
 
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.NotLeaderDetail;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,9 @@ final class LeaderTracker {
   private static final int REDIRECTS = 3;
 
   private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
+
+  /** After a failure, an idle client lets those go first whose leases are running out. */
+  static final long RUSH_NANOS = 12_000_000_000L;
 
   private final EngineSettings settings;
   private final Timers timers;
@@ -52,6 +58,9 @@ final class LeaderTracker {
   private boolean lost;
 
   private int redirects;
+
+  /** When calls began to wait for a new link; null unless they do. */
+  private @Nullable Long wantedNanos;
 
   /** When the first search since the last leader began; null while a leader is known. */
   private @Nullable Long missedSinceNanos;
@@ -102,11 +111,22 @@ final class LeaderTracker {
     if (current != null || search != null) {
       return;
     }
-    if (lost) {
-      search();
-    } else {
+    if (!lost) {
       connectTo(lastKnownLeader, doubtedTerm);
+      return;
     }
+    if (wantedNanos == null) {
+      wantedNanos = timers.nanoTime();
+    }
+    if (!yields(wantedNanos)) {
+      search();
+    }
+  }
+
+  /** A session outlasts that, unless it is very short. */
+  private boolean yields(long sinceNanos) {
+    long mostNanos = Math.min(RUSH_NANOS, settings.sessionTtlMillis() * 1_000_000 / 5);
+    return engine.isIdle() && timers.nanoTime() - sinceNanos < mostNanos;
   }
 
   private void connectTo(String endpoint, long term) {
@@ -194,7 +214,10 @@ final class LeaderTracker {
   /** Asks the other nodes if calls are waiting and the leader is silent. */
   void checkForSilence(long nowNanos) {
     Link link = current;
-    if (link != null && search == null && link.isSilent(nowNanos)) {
+    if (link != null
+        && search == null
+        && link.isSilent(nowNanos)
+        && !yields(link.lastProgressNanos)) {
       link.wasDoubted = true;
       doubtedTerm = Math.max(doubtedTerm, link.term);
       search();
@@ -226,10 +249,32 @@ final class LeaderTracker {
     if (missedSinceNanos == null) {
       missedSinceNanos = timers.nanoTime();
     }
+    wantedNanos = null;
+    members.prepareLater();
     search = new LeaderSearch(settings.connectMillis(), timers, random, streams, this);
     Set<String> endpoints = members.endpoints();
     endpoints.add(lastKnownLeader);
-    search.start(endpoints, doubtedTerm, searchBackoff.nextNanos());
+    if (engine.isFrugal()) {
+      search.startInTurn(inTurn(endpoints), doubtedTerm, searchBackoff.nextNanos());
+    } else {
+      search.start(endpoints, doubtedTerm, searchBackoff.nextNanos());
+    }
+  }
+
+  /** Clients spread over the nodes. A node whose stream has ended comes last. */
+  private List<String> inTurn(Set<String> endpoints) {
+    List<String> order = new ArrayList<>(endpoints);
+    Collections.rotate(order, random.nextInt(order.size()));
+    order.remove(lastKnownLeader);
+    order.add(current == null ? order.size() : 0, lastKnownLeader);
+    return order;
+  }
+
+  /** A program waits now, so a search asks all nodes. */
+  void hurry() {
+    if (search != null) {
+      search.askAll();
+    }
   }
 
   void stopSearching() {

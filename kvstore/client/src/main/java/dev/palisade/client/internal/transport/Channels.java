@@ -1,6 +1,8 @@
 package dev.palisade.client.internal.transport;
 
+import com.google.common.net.InetAddresses;
 import dev.palisade.internal.tls.Tls;
+import io.grpc.ConnectivityState;
 import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -19,6 +21,7 @@ import java.net.URI;
 import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -160,13 +163,25 @@ public final class Channels {
   private ManagedChannel open(String endpoint) {
     try {
       GrpcDefaults.restore();
-      return build(endpoint);
+      ManagedChannel channel = build(endpoint);
+      endOnFailure(channel);
+      return channel;
     } catch (ReflectiveOperationException
         | RuntimeException
         | LinkageError
         | ServiceConfigurationError failure) {
       openFailure = failure;
       return new FailedChannel(failure, loop);
+    }
+  }
+
+  /** A channel that has failed would try again and again, although the next call replaces it. */
+  private static void endOnFailure(ManagedChannel channel) {
+    ConnectivityState state = channel.getState(false);
+    if (state == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.shutdown();
+    } else if (state != ConnectivityState.SHUTDOWN) {
+      channel.notifyWhenStateChanged(state, () -> endOnFailure(channel));
     }
   }
 
@@ -189,7 +204,7 @@ public final class Channels {
     }
     return builder
         .directExecutor()
-        .offloadExecutor(SharedThreads.get()::callBack)
+        .offloadExecutor(resolverOf(endpoint))
         .eventLoopGroup(loop.group())
         .channelType(NioSocketChannel.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
@@ -199,6 +214,14 @@ public final class Channels {
         .maxInboundMessageSize(MAX_INBOUND_BYTES)
         .disableRetry()
         .build();
+  }
+
+  /** Only a name may block while it is resolved, and so needs another thread. */
+  private Executor resolverOf(String endpoint) {
+    String host = endpoint.substring(0, endpoint.lastIndexOf(':'));
+    return InetAddresses.isUriInetAddress(host) && wayTo(endpoint).isEmpty()
+        ? loop::run
+        : SharedThreads.get()::callBack;
   }
 
   private ProxiedSocketAddress throughProxy(SocketAddress target) {

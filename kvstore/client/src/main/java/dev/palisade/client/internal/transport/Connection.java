@@ -24,6 +24,7 @@ final class Connection {
   private @Nullable ManagedChannel replaced;
   private final long patienceNanos;
   private final long longestNanos;
+  private boolean isClosed;
   private long waitNanos;
   private long sinceNanos;
 
@@ -63,7 +64,9 @@ final class Connection {
         }
       }
       case SHUTDOWN -> {
-        // The caller gets the failure.
+        if (!isClosed) { // Otherwise the caller gets the failure.
+          replace(now);
+        }
       }
     }
     return channel;
@@ -81,11 +84,13 @@ final class Connection {
 
   /** Accepts no further calls, and closes once the current ones have ended. */
   synchronized void shutdown() {
+    isClosed = true;
     channel.shutdown();
   }
 
   /** Ends all calls at once. */
   synchronized void shutdownNow() {
+    isClosed = true;
     channel.shutdownNow();
   }
 

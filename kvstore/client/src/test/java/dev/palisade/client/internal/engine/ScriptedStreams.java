@@ -20,6 +20,8 @@ final class ScriptedStreams implements Streams {
 
   final List<Stream> opened = new ArrayList<>();
   final List<String> dropped = new ArrayList<>();
+  final List<String> asked = new ArrayList<>();
+  final List<String> prepared = new ArrayList<>();
   boolean isConnecting;
 
   /** How often a node was asked what it is. */
@@ -39,6 +41,7 @@ final class ScriptedStreams implements Streams {
   @Override
   public void askStatus(String endpoint, long timeoutMillis, StatusListener listener) {
     statusAsked++;
+    asked.add(endpoint);
     StatusResponse status = statuses.get(endpoint);
     if (status == null) {
       listener.failed("no route");
@@ -54,6 +57,11 @@ final class ScriptedStreams implements Streams {
   void delayStatuses(Timers by, long millis) {
     timers = by;
     statusMillis = millis;
+  }
+
+  @Override
+  public void prepare(String endpoint) {
+    prepared.add(endpoint);
   }
 
   @Override

@@ -1,0 +1,119 @@
+package dev.palisade.client.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.proto.kv.Member;
+import dev.palisade.proto.kv.OpenSessionResponse;
+import dev.palisade.proto.kv.PutResponse;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.StatusResponse;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** What a failover costs a client that only renews leases, or only keeps its session. */
+final class FrugalEngineTest {
+  private static final List<String> NODES = List.of("one:1", "two:1", "three:1");
+  private static final EngineSettings ORDINARY = new EngineSettings(NODES, 500, 250, 60_000);
+
+  private final ManualTime time = new ManualTime();
+  private final ScriptedStreams streams = new ScriptedStreams();
+  private ClientEngine engine = new ClientEngine(ORDINARY.frugal(), time, new Random(1), streams);
+
+  private void elect(int leader, long term) {
+    StatusResponse.Builder status = StatusResponse.newBuilder().setLeader(leader).setTerm(term);
+    for (int node = 1; node <= NODES.size(); node++) {
+      status.addMembers(Member.newBuilder().setNode(node).setClientEndpoint(NODES.get(node - 1)));
+    }
+    for (int node = 1; node <= NODES.size(); node++) {
+      status.setRole(node == leader ? "leader" : "follower");
+      streams.statuses.put(NODES.get(node - 1), status.build());
+    }
+  }
+
+  private void put() {
+    engine.add(RecordingCall.put("a", time.nanoTime() + 30_000_000_000L));
+    engine.flush();
+  }
+
+  private void answer(Result.Builder result) {
+    time.passMillis(1);
+    streams.last().answer(streams.last().lastOperation(), result);
+  }
+
+  private void answerPut() {
+    answer(Result.newBuilder().setPut(PutResponse.newBuilder().setRevision(2)));
+  }
+
+  private void killTheFirstLeader() {
+    elect(2, 2);
+    streams.statuses.remove("one:1");
+    streams.last().breakOff();
+    streams.asked.clear();
+  }
+
+  @Test
+  void itConnectsToAllMembersBeforehandAndNeverAsksTheNodeThatEnded() {
+    elect(1, 1);
+    put();
+    answerPut();
+    assertThat(streams.prepared).containsExactlyElementsOf(NODES);
+    streams.prepared.clear();
+    time.passMillis(10_000);
+
+    killTheFirstLeader();
+    put();
+    answerPut();
+
+    assertThat(streams.last().endpoint).isEqualTo("two:1");
+    assertThat(streams.asked).doesNotContain("one:1").hasSizeLessThanOrEqualTo(3);
+    assertThat(streams.prepared).as("during the rush").isEmpty();
+  }
+
+  @Test
+  void itFindsTheLeaderBehindNodesThatFailOrKnowNone() {
+    put();
+    streams.say("two:1", "follower", 1);
+    streams.say("one:1", "leader", 2);
+
+    streams.last().breakOff();
+    put();
+    time.passMillis(3_000);
+
+    assertThat(streams.opened).hasSize(2);
+    assertThat(streams.last().endpoint).isEqualTo("one:1");
+  }
+
+  private void idleUntilItsKeepAliveWaits() {
+    engine = new ClientEngine(ORDINARY, time, new Random(1), streams);
+    elect(1, 1);
+    put();
+    answer(
+        Result.newBuilder()
+            .setOpenSession(OpenSessionResponse.newBuilder().setSession(7).setTtlMillis(60_000)));
+    answerPut();
+    time.passMillis(15_000);
+    killTheFirstLeader();
+    time.passMillis(10_000);
+    assertThat(streams.asked).isEmpty();
+  }
+
+  @Test
+  void anIdleClientWaitsForTheHoldersAndStillKeepsItsSession() {
+    idleUntilItsKeepAliveWaits();
+
+    time.passMillis(10_000);
+
+    assertThat(streams.last().endpoint).isEqualTo("two:1");
+    assertThat(streams.last().lastOperation().hasKeepAlive()).isTrue();
+  }
+
+  @Test
+  void aCallOfItsProgramWaitsForNobody() {
+    idleUntilItsKeepAliveWaits();
+
+    put();
+
+    assertThat(streams.last().endpoint).isEqualTo("two:1");
+  }
+}
