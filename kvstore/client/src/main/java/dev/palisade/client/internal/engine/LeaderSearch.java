@@ -22,6 +22,12 @@ final class LeaderSearch {
   /** For a node that has missed the usual time. It may be far away, or busy. */
   private static final long PATIENT_MILLIS = 30_000;
 
+  /** A frugal search asks a node again only after this, and longer if its answer was slow. */
+  private static final long FRUGAL_PAUSE_NANOS = 200_000_000;
+
+  /** It waits so many times as long for an answer: a busy node would work in vain. */
+  private static final int FRUGAL_PATIENCE = 8;
+
   private final long statusMillis;
   private final Timers timers;
   private final RandomGenerator random;
@@ -37,6 +43,7 @@ final class LeaderSearch {
   private final Set<String> wrongPorts = new LinkedHashSet<>();
   private final Rejections rejections = new Rejections();
   private long doubtedTerm;
+  private boolean isFrugal;
   private boolean doubtIsOver;
   private boolean over;
 
@@ -79,24 +86,26 @@ final class LeaderSearch {
 
   /**
    * As {@link #start}, but each connection costs both sides much more than a question. So it asks
-   * the next node only if one fails, or no leader is found for a while.
+   * the next node only if one fails or knows no new leader, or the search takes long.
    */
   void startInTurn(List<String> endpoints, long doubted, long doubtNanos) {
+    isFrugal = true;
     inReserve.addAll(endpoints);
     start(List.of(), doubted, doubtNanos);
-    widen(statusMillis * 1_000_000);
+    askNext();
+    timers.schedule(this::askNext, statusMillis * 1_000_000);
+    timers.schedule(this::askAll, 5 * statusMillis * 1_000_000);
   }
 
-  void askAll() {
+  /** Asks like an ordinary search from now on. */
+  void hurry() {
+    isFrugal = false;
+    askAll();
+  }
+
+  private void askAll() {
     while (!over && !inReserve.isEmpty()) {
       askNext();
-    }
-  }
-
-  private void widen(long patienceNanos) {
-    askNext();
-    if (!over && !inReserve.isEmpty()) {
-      timers.schedule(() -> widen(4 * patienceNanos), patienceNanos);
     }
   }
 
@@ -134,7 +143,7 @@ final class LeaderSearch {
     long askedNanos = timers.nanoTime();
     streams.askStatus(
         endpoint,
-        statusMillis,
+        isFrugal ? FRUGAL_PATIENCE * statusMillis : statusMillis,
         new Streams.StatusListener() {
           @Override
           public void answered(StatusResponse status) {
@@ -170,6 +179,10 @@ final class LeaderSearch {
           private void askAgain() {
             if (!over) {
               long pauseNanos = Math.max(backoff.nextNanos(), tracker.leastPauseNanos());
+              if (isFrugal) {
+                long tookNanos = Math.min(timers.nanoTime() - askedNanos, statusMillis * 1_000_000);
+                pauseNanos = Math.max(pauseNanos, FRUGAL_PAUSE_NANOS + 2 * tookNanos);
+              }
               timers.schedule(() -> ask(endpoint, backoff), pauseNanos);
             }
           }
@@ -214,6 +227,9 @@ final class LeaderSearch {
       claims.remove(endpoint);
       tracker.onFollower(endpoint);
       askTheLeaderOf(status);
+      if (status.getLeader() == 0 || status.getTerm() <= doubtedTerm) {
+        askNext();
+      }
     }
     decide();
   }

@@ -273,7 +273,7 @@ final class LeaderTracker {
   /** A program waits now, so a search asks all nodes. */
   void hurry() {
     if (search != null) {
-      search.askAll();
+      search.hurry();
     }
   }
 

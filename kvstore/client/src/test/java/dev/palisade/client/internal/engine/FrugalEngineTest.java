@@ -78,7 +78,7 @@ final class FrugalEngineTest {
 
     streams.last().breakOff();
     put();
-    time.passMillis(3_000);
+    time.passMillis(20);
 
     assertThat(streams.opened).hasSize(2);
     assertThat(streams.last().endpoint).isEqualTo("one:1");
