@@ -32,7 +32,7 @@ final class ManualExamples {
       """
       %s
       public class Examples {
-        static class Scheduler { void start(FenceToken token) {} void stop() {} }
+        static class Scheduler { void start(FenceToken token) {} void stop() {} void shutDown() {} }
         static Scheduler scheduler = new Scheduler();
         static String myKey = "stock-lock/1";
         static long seen = 1, created = 1;

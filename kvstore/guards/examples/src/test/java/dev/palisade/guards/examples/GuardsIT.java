@@ -282,7 +282,7 @@ class GuardsIT {
   void aLongKeyOfSpringIntegrationHasALockOfItsOwn(PalisadeClient client) {
     String path = "/folder".repeat(60);
     PalisadeLock lock = new PalisadeLockRegistry(client).obtain(path + "/a");
-    PalisadeLockRegistry otherNode = new PalisadeLockRegistry(client);
+    PalisadeLockRegistry otherNode = new PalisadeLockRegistry(cluster.newClient(same -> same));
     assertThat(lock.tryLock()).isTrue();
     assertThat(otherNode.obtain(path + "/a").tryLock()).isFalse();
     assertThat(otherNode.obtain(path + "/b").tryLock()).isTrue();
@@ -299,7 +299,7 @@ class GuardsIT {
     registry.renewLock("group-7");
     FenceToken token = lock.getToken();
     client.put("group/7", "done", WriteOptions.fencedBy(token));
-    PalisadeLockRegistry otherNode = new PalisadeLockRegistry(client);
+    PalisadeLockRegistry otherNode = new PalisadeLockRegistry(cluster.newClient(same -> same));
     assertThat(otherNode.obtain("group-7").tryLock()).isFalse();
     CompletableFuture<String> next =
         CompletableFuture.supplyAsync(
