@@ -109,7 +109,8 @@ final class LeaderSearch {
     }
   }
 
-  private void askNext() {
+  /** Asks one more node, if any is left. */
+  void askNext() {
     while (!over && !inReserve.isEmpty()) {
       String endpoint = inReserve.remove();
       if (asked.add(endpoint)) {

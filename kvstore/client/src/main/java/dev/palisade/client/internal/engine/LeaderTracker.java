@@ -255,7 +255,12 @@ final class LeaderTracker {
     Set<String> endpoints = members.endpoints();
     endpoints.add(lastKnownLeader);
     if (engine.isFrugal()) {
-      search.startInTurn(inTurn(endpoints), doubtedTerm, searchBackoff.nextNanos());
+      LeaderSearch inTurn = search;
+      boolean hasLink = current != null;
+      inTurn.startInTurn(inTurn(endpoints), doubtedTerm, searchBackoff.nextNanos());
+      if (hasLink) {
+        inTurn.askNext(); // A deposed leader may still claim to lead.
+      }
     } else {
       search.start(endpoints, doubtedTerm, searchBackoff.nextNanos());
     }

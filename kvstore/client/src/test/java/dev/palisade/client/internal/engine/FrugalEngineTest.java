@@ -84,6 +84,17 @@ final class FrugalEngineTest {
     assertThat(streams.last().endpoint).isEqualTo("one:1");
   }
 
+  @Test
+  void itLeavesASilentLeaderThatStillClaimsToLead() {
+    elect(2, 2);
+    streams.say("one:1", "leader", 1);
+
+    put();
+    time.passMillis(2_000);
+
+    assertThat(streams.last().endpoint).isEqualTo("two:1");
+  }
+
   private void idleUntilItsKeepAliveWaits() {
     engine = new ClientEngine(ORDINARY, time, new Random(1), streams);
     elect(1, 1);
