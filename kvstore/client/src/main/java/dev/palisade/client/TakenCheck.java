@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Asks whether a holder still has its lock, and asks again until the store answers. A forced grant
  * ends the place but not the lease; so do a restore, and the deletion of the holder's key.
  *
- * <p>The question shares its message with a renewal. Its answer counts after that of the renewal,
- * which knows better why a lock has ended with its lease. Answers come on the keeper's thread.
+ * <p>The question shares its message with a renewal. A loss waits briefly for the answer to the
+ * renewal, which knows better why a lock has ended with its lease. Answers come on the keeper's
+ * thread.
  */
 final class TakenCheck {
   private static final long PAUSE_MILLIS = 250;
@@ -47,7 +48,9 @@ final class TakenCheck {
 
   private void lose(LossReason reason) {
     found = reason;
-    if (!isRenewing) {
+    if (isRenewing) {
+      leases.platform().after(PAUSE_MILLIS, () -> lease.end(reason));
+    } else {
       lease.end(reason);
     }
   }

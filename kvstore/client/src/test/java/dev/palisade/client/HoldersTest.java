@@ -222,6 +222,26 @@ final class HoldersTest {
   }
 
   @Test
+  @Tag("long")
+  void aRenewalWithoutAnAnswerDoesNotHideThatTheLockWasTaken() {
+    LockHandle held = client.locks().acquire("job", AcquireOptions.ttl(Duration.ofSeconds(15)));
+    CompletableFuture<LossReason> loss = new CompletableFuture<>();
+    held.onLost(loss::complete);
+
+    node.follow(
+        operation -> {
+          if (operation.hasAwait()) {
+            return store.apply(operation).toBuilder()
+                .setAwait(AwaitResponse.getDefaultInstance())
+                .build();
+          }
+          return operation.hasRenewLeases() ? null : store.apply(operation);
+        });
+
+    assertThat(loss).succeedsWithin(PATIENCE).isEqualTo(LossReason.TAKEN);
+  }
+
+  @Test
   void aClosingClientKeepsALeadershipAndServesUntilTheWorkHasStopped() {
     CompletableFuture<FenceToken> elected = new CompletableFuture<>();
     CompletableFuture<Integer> placesAfterLastWrite = new CompletableFuture<>();
