@@ -13,6 +13,7 @@ import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.PutResponse;
 import dev.palisade.proto.kv.StatusRequest;
+import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.replica.NoSnapshots;
@@ -81,6 +82,13 @@ class FirstCallTest {
 
     assertThat(put.get().getRevision()).isEqualTo(2);
     assertThat(first.node().replica().membership().featureLevel()).isEqualTo(FeatureLevel.newest());
+    StatusResponse brief =
+        NodeGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(60, TimeUnit.SECONDS)
+            .status(StatusRequest.newBuilder().setBrief(true).build());
+    assertThat(brief.getMembersList()).hasSize(3);
+    assertThat(brief.getTerm()).isPositive();
+    assertThat(brief.getChecksList()).isEmpty();
   }
 
   private PalisadeServer start(int node, Path data, String members) throws IOException {
