@@ -99,6 +99,16 @@ class EtcdLockFromJavaTest {
   }
 
   @Test
+  void aPlainKeyInTheWayIsNamedByItsKeyAndNotByItsValue() {
+    client.put("settings/password", "secret");
+
+    assertThatExceptionOfType(LockBusyException.class)
+        .isThrownBy(() -> client.locks().acquire("settings", ETCD.wait(Duration.ZERO)))
+        .withMessageContaining("settings/password")
+        .withMessageNotContaining("secret");
+  }
+
+  @Test
   void everyCallOfAFormerHolderIsRefused() {
     client.fences().protectByLockRevision("pay/", "locks/pay");
     LockHandle former = client.locks().acquire("locks/pay", ETCD);

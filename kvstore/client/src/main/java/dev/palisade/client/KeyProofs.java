@@ -49,14 +49,19 @@ final class KeyProofs {
         .build();
   }
 
-  /** Describes the lock as a fence. etcdctl leaves the value empty, so then the key names it. */
+  /**
+   * Describes the lock as a fence. The key names the holder if its value is empty, as etcdctl
+   * leaves it, or if it has no lease: then it is data in the way of the lock.
+   */
   static FenceState stateOf(String lock, Optional<KeyValue> holder) {
     FenceState.Builder state = FenceState.newBuilder().setFence(lock).setReleased(holder.isEmpty());
     holder.ifPresent(
         key ->
             state
                 .setCurrentToken(key.createRevision())
-                .setHolder((key.value().isEmpty() ? key.key() : key.value()).toString())
+                .setHolder(
+                    (key.value().isEmpty() || key.lease() == 0 ? key.key() : key.value())
+                        .toString())
                 .setSinceHlc(key.hlc().bits()));
     return state.build();
   }
