@@ -374,6 +374,19 @@ public final class ClientEngine {
     return true;
   }
 
+  /**
+   * An idle client has lost the leader. Nothing depends on its session, and a new one costs less
+   * than the connections that all idle clients would open at once.
+   */
+  void giveUpSession() {
+    sessions.forget();
+    List<Call> own = new ArrayList<>();
+    deadlines.removeAll(own::add);
+    own.forEach(this::end);
+    outbox.sweep();
+    own.forEach(call -> call.timedOut("the client is idle", call.lastError));
+  }
+
   /** No session can be opened, for this reason. Ends the waiting mutations. */
   void onNoSession(Error error) {
     for (Call call = outbox.takeMutation(); call != null; call = outbox.takeMutation()) {

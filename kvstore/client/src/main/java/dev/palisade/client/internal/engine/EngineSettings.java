@@ -33,8 +33,9 @@ public record EngineSettings(
   }
 
   /**
-   * The same for renewals, which need no session. Such an engine looks at its clock less often, and
-   * searches for the leader at one node after the other.
+   * The same for renewals, which need no session. Such an engine looks at its clock less often. If
+   * the leader fails, it takes a detour through another node, or else asks one node after the
+   * other.
    */
   public EngineSettings frugal() {
     return new EngineSettings(endpoints, connectMillis, leaderSilenceMillis, 0, true);

@@ -6,20 +6,27 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The addresses of the members: first those in the client's settings, then those that the members
  * report. So the client still works after every node in its settings was replaced.
  */
 final class KnownMembers {
-  /** How often the client asks the leader for the members. */
+  /** How often the client asks for the members. */
   private static final long REFRESH_NANOS = 10_000_000_000L;
 
   private final EngineSettings settings;
   private final Timers timers;
   private final Streams streams;
   private List<String> named = List.of();
+
+  /** The members' own names for the endpoints in the settings. */
+  private final Map<String, String> aliases = new TreeMap<>();
+
+  private int refreshes;
   private long nextRefreshNanos;
   private long prepareNanos;
 
@@ -50,21 +57,42 @@ final class KnownMembers {
     prepareNanos = timers.nanoTime() + LeaderTracker.RUSH_NANOS;
   }
 
-  /** Asks this leader for the members, unless the client did so a short while ago. */
+  /** The other members to which a connection is open. */
+  List<String> connectedBeside(String endpoint) {
+    return named.stream()
+        .filter(each -> !each.equals(endpoint) && !each.equals(aliases.get(endpoint)))
+        .filter(streams::isConnected)
+        .toList();
+  }
+
+  /** Spare connections take turns: a firewall may drop one that stays idle, and tell nobody. */
+  private String nextToAsk(String leader) {
+    List<String> spares = settings.isFrugal() ? connectedBeside(leader) : List.of();
+    int turn = refreshes++ % (spares.size() + 1);
+    return turn == 0 ? leader : spares.get(turn - 1);
+  }
+
+  /** Asks for the members, unless the client did so a short while ago. */
   void refresh(String leader) {
     long now = timers.nanoTime();
     if (now - nextRefreshNanos < 0) {
       return;
     }
     nextRefreshNanos = now + REFRESH_NANOS;
+    String asked = nextToAsk(leader);
     streams.askStatus(
-        leader,
+        asked,
         Math.max(settings.connectMillis(), REFRESH_NANOS / 1_000_000),
         new Streams.StatusListener() {
           @Override
           public void answered(StatusResponse status) {
             named(endpoints(status));
-            if (settings.isFrugal() && now - prepareNanos >= 0) {
+            for (Member member : status.getMembersList()) {
+              if (member.getNode() == status.getNode() && settings.endpoints().contains(asked)) {
+                aliases.put(asked, member.getClientEndpoint());
+              }
+            }
+            if (settings.isFrugal() && asked.equals(leader) && now - prepareNanos >= 0) {
               // After a failover, all holders would connect within the same seconds.
               endpoints(status).forEach(streams::prepare);
             }

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains one link to the leader. It follows the hints of nodes, and searches if there is no hint
  * or the leader is silent.
+ *
+ * <p>An engine for renewals first takes a detour: it sends its calls to another node, which holds
+ * them until there is a leader, and forwards them. That costs one stream, whereas a search costs
+ * more questions the longer the election takes.
  */
 final class LeaderTracker {
   /**
@@ -23,7 +27,7 @@ final class LeaderTracker {
 
   private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
 
-  /** After a failure, an idle client lets those go first whose leases are running out. */
+  /** For so long after a failure, the nodes are busy with clients whose leases are running out. */
   static final long RUSH_NANOS = 12_000_000_000L;
 
   private final EngineSettings settings;
@@ -59,8 +63,10 @@ final class LeaderTracker {
 
   private int redirects;
 
-  /** When calls began to wait for a new link; null unless they do. */
-  private @Nullable Long wantedNanos;
+  /** The endpoint of the last detour. Until that ends, the engine takes no other one. */
+  private @Nullable String detour;
+
+  private long detourEndNanos;
 
   /** When the first search since the last leader began; null while a leader is known. */
   private @Nullable Long missedSinceNanos;
@@ -115,18 +121,31 @@ final class LeaderTracker {
       connectTo(lastKnownLeader, doubtedTerm);
       return;
     }
-    if (wantedNanos == null) {
-      wantedNanos = timers.nanoTime();
-    }
-    if (!yields(wantedNanos)) {
+    List<String> detours = detours(lastKnownLeader);
+    if (engine.isIdle()) {
+      engine.giveUpSession();
+    } else if (detours.isEmpty()) {
       search();
+    } else {
+      takeDetour(detours.get(random.nextInt(detours.size())));
     }
   }
 
-  /** A session outlasts that, unless it is very short. */
-  private boolean yields(long sinceNanos) {
-    long mostNanos = Math.min(RUSH_NANOS, settings.sessionTtlMillis() * 1_000_000 / 5);
-    return engine.isIdle() && timers.nanoTime() - sinceNanos < mostNanos;
+  /** The nodes through which calls may go instead of this one. */
+  private List<String> detours(String failed) {
+    boolean isTooSoon = detour != null && timers.nanoTime() - detourEndNanos < 0;
+    return !settings.isFrugal() || isTooSoon ? List.of() : members.connectedBeside(failed);
+  }
+
+  private void takeDetour(String endpoint) {
+    members.prepareLater();
+    detourEndNanos = timers.nanoTime() + RUSH_NANOS;
+    detour = endpoint;
+    connectTo(endpoint, doubtedTerm);
+  }
+
+  boolean isDetour(Link link, long nowNanos) {
+    return link.endpoint.equals(detour) && nowNanos - detourEndNanos < 0;
   }
 
   private void connectTo(String endpoint, long term) {
@@ -214,10 +233,15 @@ final class LeaderTracker {
   /** Asks the other nodes if calls are waiting and the leader is silent. */
   void checkForSilence(long nowNanos) {
     Link link = current;
-    if (link != null
-        && search == null
-        && link.isSilent(nowNanos)
-        && !yields(link.lastProgressNanos)) {
+    if (link == null || search != null || !link.isSilent(nowNanos)) {
+      return;
+    }
+    if (engine.isIdle()
+        || (link.endpoint.equals(lastKnownLeader) && !detours(link.endpoint).isEmpty())) {
+      String why = "no answer in time";
+      link.abandon(why); // The connection stays, because the node may be only slow.
+      engine.onBroken(link, why);
+    } else {
       link.wasDoubted = true;
       doubtedTerm = Math.max(doubtedTerm, link.term);
       search();
@@ -249,7 +273,6 @@ final class LeaderTracker {
     if (missedSinceNanos == null) {
       missedSinceNanos = timers.nanoTime();
     }
-    wantedNanos = null;
     members.prepareLater();
     search = new LeaderSearch(settings.connectMillis(), timers, random, streams, this);
     Set<String> endpoints = members.endpoints();

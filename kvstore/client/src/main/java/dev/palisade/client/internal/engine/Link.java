@@ -14,6 +14,9 @@ final class Link implements OperationStream.Listener {
 
   private static final int SILENCES_IF_SLOW = 4;
 
+  /** A node that forwards calls may have to wait for an election, and for many other clients. */
+  private static final long LONGEST_PATIENCE_NANOS = 3_000_000_000L;
+
   final String endpoint;
 
   /** The term in which a node said that this endpoint leads; 0 for none. */
@@ -41,6 +44,11 @@ final class Link implements OperationStream.Listener {
   private final OperationStream stream;
   private boolean abandoned;
   private int lateAnswers;
+
+  /** How long the calls that wait can afford to wait, and still try another way. */
+  private long affordableNanos;
+
+  private boolean hasRenewal;
 
   Link(
       String endpoint,
@@ -72,7 +80,21 @@ final class Link implements OperationStream.Listener {
   /** A slow leader gets longer, or each call would add a question to every node to its load. */
   boolean isSilent(long nowNanos) {
     int silences = lateAnswers == LATE_IF_SLOW ? SILENCES_IF_SLOW : 1;
-    return leaderCalls > 0 && nowNanos - lastProgressNanos > silences * tracker.silenceNanos();
+    long limitNanos = Math.max(silences * tracker.silenceNanos(), patienceNanos(nowNanos));
+    return leaderCalls > 0 && nowNanos - lastProgressNanos > limitNanos;
+  }
+
+  /** No program waits for a renewal or a keep-alive, so they need not leave a busy node. */
+  private long patienceNanos(long nowNanos) {
+    if (isDetour(nowNanos) || engine.isIdle()) {
+      return affordableNanos;
+    }
+    return hasRenewal && engine.isFrugal() ? affordableNanos / 4 : 0;
+  }
+
+  /** Whether its node forwards the calls to the leader, instead of naming the leader. */
+  boolean isDetour(long nowNanos) {
+    return tracker.isDetour(this, nowNanos);
   }
 
   /** Adds a call and gives it an id; the caller then sends it in a batch. */
@@ -101,7 +123,11 @@ final class Link implements OperationStream.Listener {
     call.isOwed = true;
     if (leaderCalls++ == 0) {
       lastProgressNanos = nowNanos;
+      affordableNanos = LONGEST_PATIENCE_NANOS;
+      hasRenewal = false;
     }
+    hasRenewal |= call.isRenewal();
+    affordableNanos = Math.min(affordableNanos, (call.deadlineNanos - nowNanos) / 2);
   }
 
   /** Removes a call that ended in another way. */

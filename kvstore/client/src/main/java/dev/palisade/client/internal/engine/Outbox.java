@@ -160,12 +160,13 @@ final class Outbox {
   private final class Batch {
     private final Link link;
     private final long nowNanos;
-    private final OperationBatch.Builder operations = OperationBatch.newBuilder().setRedirect(true);
+    private final OperationBatch.Builder operations = OperationBatch.newBuilder();
     private int bytes;
 
     Batch(Link link, long nowNanos) {
       this.link = link;
       this.nowNanos = nowNanos;
+      operations.setRedirect(!link.isDetour(nowNanos));
     }
 
     void take(CallQueue queue) {

@@ -165,6 +165,11 @@ final class SessionKeeper {
         : "its session expired";
   }
 
+  /** The next mutation opens a new session, and the store lets this one expire. */
+  void forget() {
+    session = 0;
+  }
+
   void onExpired(long expiredSession) {
     if (session == expiredSession) {
       session = 0;

@@ -13,6 +13,11 @@ public interface Streams {
   /** Connects to a node that may lead later, unless there is a connection. */
   default void prepare(String endpoint) {}
 
+  /** Whether a stream to this node would probably need no new connection. */
+  default boolean isConnected(String endpoint) {
+    return true;
+  }
+
   /** Ends the connection to an endpoint and all its streams; the next use opens a new one. */
   void dropConnection(String endpoint);
 

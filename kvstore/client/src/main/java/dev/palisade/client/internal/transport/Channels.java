@@ -111,6 +111,11 @@ public final class Channels {
     return connection.forCall(leastAttemptNanos());
   }
 
+  boolean isConnected(String endpoint) {
+    Connection connection = connections.get(endpoint);
+    return connection != null && connection.isReady();
+  }
+
   /**
    * After a restart, a node answers the handshakes of all its clients in turn, with or without TLS.
    * A client that began again would add to that work, so it waits, and its calls try other nodes

@@ -1,5 +1,6 @@
 package dev.palisade.client.internal.transport;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +71,10 @@ final class Connection {
       }
     }
     return channel;
+  }
+
+  synchronized boolean isReady() {
+    return channel.getState(false) == ConnectivityState.READY;
   }
 
   private void replace(long nowNanos) {

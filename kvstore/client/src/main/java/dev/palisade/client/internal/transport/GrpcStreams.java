@@ -39,6 +39,11 @@ final class GrpcStreams implements Streams {
   }
 
   @Override
+  public boolean isConnected(String endpoint) {
+    return channels.isConnected(endpoint);
+  }
+
+  @Override
   public void dropConnection(String endpoint) {
     channels.drop(endpoint);
   }

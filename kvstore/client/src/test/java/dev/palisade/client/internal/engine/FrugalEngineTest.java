@@ -2,6 +2,7 @@ package dev.palisade.client.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.OpenSessionResponse;
 import dev.palisade.proto.kv.PutResponse;
@@ -53,7 +54,7 @@ final class FrugalEngineTest {
   }
 
   @Test
-  void itConnectsToAllMembersBeforehandAndNeverAsksTheNodeThatEnded() {
+  void itConnectsToAllMembersBeforehandAndAsksNobodyAfterAFailure() {
     elect(1, 1);
     put();
     answerPut();
@@ -65,9 +66,67 @@ final class FrugalEngineTest {
     put();
     answerPut();
 
-    assertThat(streams.last().endpoint).isEqualTo("two:1");
-    assertThat(streams.asked).doesNotContain("one:1").hasSizeLessThanOrEqualTo(3);
+    assertThat(streams.opened).hasSize(2);
+    assertThat(streams.last().endpoint).isNotEqualTo("one:1");
+    assertThat(streams.asked).as("only for the members").hasSize(1).doesNotContain("one:1");
     assertThat(streams.prepared).as("during the rush").isEmpty();
+  }
+
+  private void meetTheMembers() {
+    elect(1, 1);
+    put();
+    answerPut();
+    streams.asked.clear();
+  }
+
+  private boolean asksForRedirect() {
+    return streams.last().batches.get(streams.last().batches.size() - 1).getRedirect();
+  }
+
+  @Test
+  void aDetourOutwaitsAnElectionAndEndsAfterTheRush() {
+    meetTheMembers();
+    engine.add(RecordingCall.get("a", time.nanoTime() + 30_000_000_000L));
+    engine.flush();
+    time.passMillis(500);
+    assertThat(streams.last().endpoint).isNotEqualTo("one:1");
+    assertThat(asksForRedirect()).isFalse();
+
+    time.passMillis(2_000);
+    answer(Result.newBuilder().setGet(GetResponse.getDefaultInstance()));
+    assertThat(streams.asked).isEmpty();
+    assertThat(streams.opened).hasSize(2);
+
+    time.passMillis(12_000);
+    put();
+    assertThat(asksForRedirect()).isTrue();
+  }
+
+  @Test
+  void aSilentDetourLeavesHalfOfTheTimeForASearch() {
+    meetTheMembers();
+    streams.last().breakOff();
+    engine.add(RecordingCall.put("a", time.nanoTime() + 2_000_000_000L));
+    engine.flush();
+    assertThat(streams.last().endpoint).isNotEqualTo("one:1");
+
+    time.passMillis(1_400);
+
+    assertThat(streams.asked).contains("one:1");
+    assertThat(streams.last().endpoint).isEqualTo("one:1");
+  }
+
+  @Test
+  void eachSpareConnectionCarriesACallNowAndThen() {
+    meetTheMembers();
+
+    for (int round = 0; round < NODES.size(); round++) {
+      time.passMillis(10_000);
+      put();
+      answerPut();
+    }
+
+    assertThat(streams.asked).containsExactlyInAnyOrderElementsOf(NODES);
   }
 
   @Test
@@ -95,7 +154,7 @@ final class FrugalEngineTest {
     assertThat(streams.last().endpoint).isEqualTo("two:1");
   }
 
-  private void idleUntilItsKeepAliveWaits() {
+  private void idleDuringAFailover() {
     engine = new ClientEngine(ORDINARY, time, new Random(1), streams);
     elect(1, 1);
     put();
@@ -110,21 +169,16 @@ final class FrugalEngineTest {
   }
 
   @Test
-  void anIdleClientWaitsForTheHoldersAndStillKeepsItsSession() {
-    idleUntilItsKeepAliveWaits();
-
-    time.passMillis(10_000);
-
-    assertThat(streams.last().endpoint).isEqualTo("two:1");
-    assertThat(streams.last().lastOperation().hasKeepAlive()).isTrue();
-  }
-
-  @Test
-  void aCallOfItsProgramWaitsForNobody() {
-    idleUntilItsKeepAliveWaits();
+  void anIdleClientStaysAwayUntilItsNextCallWhichGetsANewSession() {
+    idleDuringAFailover();
+    time.passMillis(120_000);
+    assertThat(streams.asked).isEmpty();
+    assertThat(streams.opened).hasSize(1);
 
     put();
+    time.passMillis(1);
 
     assertThat(streams.last().endpoint).isEqualTo("two:1");
+    assertThat(streams.last().lastOperation().hasOpenSession()).isTrue();
   }
 }

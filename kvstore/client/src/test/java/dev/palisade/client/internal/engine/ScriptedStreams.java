@@ -65,6 +65,11 @@ final class ScriptedStreams implements Streams {
   }
 
   @Override
+  public boolean isConnected(String endpoint) {
+    return statuses.containsKey(endpoint);
+  }
+
+  @Override
   public void dropConnection(String endpoint) {
     dropped.add(endpoint);
   }
