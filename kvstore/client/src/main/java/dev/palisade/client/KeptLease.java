@@ -260,6 +260,20 @@ final class KeptLease implements LeaseKeeper.Holder {
   }
 
   @Override
+  public long ticket() {
+    TakenCheck taken = check;
+    return taken == null ? 0 : taken.ticket();
+  }
+
+  @Override
+  public void ticketInDoubt() {
+    TakenCheck taken = check;
+    if (taken != null) {
+      taken.ask();
+    }
+  }
+
+  @Override
   public void refused(Error why) {
     Refusals.warnIfPermanent("renew a lease", Refusals.refused(describe(), why));
   }

@@ -61,6 +61,9 @@ final class KeptLeases implements AutoCloseable {
   /** From then on, it keeps no new lease. */
   private volatile boolean closed;
 
+  /** Set while a client with several leases closes. */
+  private volatile @Nullable RevokeBatches batches;
+
   private boolean isDisconnected;
   private volatile boolean wasReleaseSlow;
 
@@ -204,8 +207,18 @@ final class KeptLeases implements AutoCloseable {
    * the lease lives, because a new leader may count its time from the start again.
    */
   CompletableFuture<Boolean> revoke(KeptLease lease) {
-    Duration atMost = lease.ttl().plus(calls.defaultTimeout());
-    CompletableFuture<Boolean> revoked = revoke(lease, platform.nanoTime() + atMost.toNanos());
+    long untilNanos = platform.nanoTime() + lease.ttl().plus(calls.defaultTimeout()).toNanos();
+    RevokeBatches shared = batches;
+    CompletableFuture<Boolean> revoked =
+        shared != null
+            ? shared
+                .add(lease.id(), clusterOf(lease))
+                .thenCompose(
+                    hasEnded ->
+                        hasEnded
+                            ? CompletableFuture.completedFuture(true)
+                            : revoke(lease, untilNanos))
+            : revoke(lease, untilNanos);
     // Until then, closing the client waits for the request instead of dropping it.
     revoked.whenComplete((existed, failure) -> forget(lease));
     return revoked;
@@ -281,7 +294,10 @@ final class KeptLeases implements AutoCloseable {
         return;
       }
     }
+    RevokeBatches shared = new RevokeBatches(renewals());
+    batches = open.size() > 1 ? shared : null;
     List<CompletableFuture<?>> stopped = open.stream().map(KeptLeases::stop).toList();
+    shared.start();
     if (renewals().mayWait()) {
       finish(open, stopped);
     } else { // A probe has closed the client, on the thread that must send the releases.

@@ -122,6 +122,16 @@ final class LeaseRequests {
         result -> result.getRevokeLease().getExisted());
   }
 
+  /** How many of the leases, counted from the first, do not exist any more. */
+  static Request<Integer> revokeAll(List<Long> leases) {
+    RevokeLeaseRequest revoke = RevokeLeaseRequest.newBuilder().addAllLeases(leases).build();
+    return Request.repeatable(
+        Result.OutcomeCase.REVOKE_LEASE,
+        revoke,
+        operation -> operation.setRevokeLease(revoke),
+        result -> result.getRevokeLease().getEnded());
+  }
+
   static Request<Boolean> revokeFenced(long lease, List<FenceToken> tokens) {
     if (tokens.isEmpty()) {
       return revoke(lease, Call.Kind.MUTATION);

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
  * Asks whether a holder still has its lock, and asks again until the store answers. A forced grant
  * ends the place but not the lease; so do a restore, and the deletion of the holder's key.
  *
- * <p>The question shares its message with a renewal. A loss waits briefly for the answer to the
- * renewal, which knows better why a lock has ended with its lease. Answers come on the keeper's
- * thread.
+ * <p>The renewal itself confirms a native lock, so that needs a question only after a doubt. The
+ * question about an etcd lock shares its message with each renewal. Its loss waits briefly for the
+ * answer to the renewal, which knows better why a lock has ended with its lease. Answers come on
+ * the keeper's thread.
  */
 final class TakenCheck {
   private static final long PAUSE_MILLIS = 250;
@@ -34,7 +35,18 @@ final class TakenCheck {
 
   /** A renewal is about to be sent. */
   void renewing() {
-    isRenewing = true;
+    if (ticket() == 0) {
+      isRenewing = true;
+      ask();
+    }
+  }
+
+  /** The ticket that renewals ask about; 0 for an etcd lock. */
+  long ticket() {
+    return kind instanceof LockOfFence ? place.ticket() : 0;
+  }
+
+  void ask() {
     ask(runs.incrementAndGet());
   }
 

@@ -65,11 +65,14 @@ final class FakeLocks {
                 .forEach(renewed::addEnded);
             yield Result.newBuilder().setRenewLeases(renewed);
           }
-          case REVOKE_LEASE ->
-              Result.newBuilder()
-                  .setRevokeLease(
-                      RevokeLeaseResponse.newBuilder()
-                          .setExisted(end(operation.getRevokeLease().getLease())));
+          case REVOKE_LEASE -> {
+            operation.getRevokeLease().getLeasesList().forEach(this::end);
+            yield Result.newBuilder()
+                .setRevokeLease(
+                    RevokeLeaseResponse.newBuilder()
+                        .setExisted(end(operation.getRevokeLease().getLease()))
+                        .setEnded(operation.getRevokeLease().getLeasesCount()));
+          }
           case ACQUIRE -> acquire(operation);
           case AWAIT -> Result.newBuilder().setAwait(await(operation.getAwait()));
           case OBSERVE -> Result.newBuilder().setObserve(observe(operation.getObserve()));

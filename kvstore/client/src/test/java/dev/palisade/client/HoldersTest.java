@@ -199,6 +199,26 @@ final class HoldersTest {
 
   @Test
   @Tag("long")
+  void aLockThatItsRenewalsConfirmNeedsNoCheck() {
+    node.follow(
+        operation -> {
+          var answer = store.apply(operation).toBuilder();
+          if (operation.hasRenewLeases()) {
+            answer
+                .getRenewLeasesBuilder()
+                .addAllHeldTickets(operation.getRenewLeases().getTicketsList());
+          }
+          return answer.build();
+        });
+    client.locks().acquire("job", AcquireOptions.ttl(Duration.ofSeconds(9)));
+
+    await().atMost(PATIENCE).until(() -> node.received(RENEW_LEASES).size() == 2);
+
+    assertThat(node.received(AWAIT)).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
   void aRefusedCheckIsRepeatedBeforeTheNextRenewal() {
     LockHandle held = client.locks().acquire("job", AcquireOptions.ttl(Duration.ofSeconds(15)));
     CompletableFuture<Integer> renewalsAtLoss = new CompletableFuture<>();

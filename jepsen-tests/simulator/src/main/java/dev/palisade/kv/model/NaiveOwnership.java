@@ -113,6 +113,17 @@ final class NaiveOwnership {
         end(ended, revision);
         yield new Outcome.LeasesExpired(ended.size());
       }
+      case Command.RevokeLeases(var ids) -> {
+        List<Long> own =
+            ids.stream()
+                .takeWhile(id -> !leases.containsKey(id) || owner.equals(owners.get(id)))
+                .toList();
+        own.stream()
+            .filter(id -> !leases.containsKey(id) && id <= lastPicked)
+            .forEach(revokedInVain::add);
+        end(own.stream().filter(leases::containsKey).distinct().toList(), revision);
+        yield new Outcome.LeasesRevoked(own.size());
+      }
       case Command.RevokeLease(var lease, var guards) -> {
         fences.checkGuards(guards);
         fences.raiseMarks(guards, revisions.hlc());

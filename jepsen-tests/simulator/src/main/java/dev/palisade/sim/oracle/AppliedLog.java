@@ -269,6 +269,7 @@ public final class AppliedLog {
     return switch (command) {
       case Command.ExpireLeases(_, var expiring) -> expiring.stream().map(Command.Expiring::lease);
       case Command.RevokeLease(var lease, _) -> Stream.of(lease);
+      case Command.RevokeLeases(var leases) -> leases.stream().distinct();
       default -> Stream.empty();
     };
   }

@@ -279,7 +279,8 @@ public final class OwnershipOracle {
           required.addAll(revoke.guards());
           endsLeases = true;
         }
-        case Command.ExpireLeases _, Command.EndHoldings _ -> endsLeases = true;
+        case Command.RevokeLeases _, Command.ExpireLeases _, Command.EndHoldings _ ->
+            endsLeases = true;
         // These may change no protected key, and give nobody the right to.
         case Command.GrantLease _,
             Command.GrantLeaseAs _,

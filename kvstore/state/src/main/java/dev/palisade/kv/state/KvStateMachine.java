@@ -571,6 +571,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
           case Command.Write write ->
               !request.room().equals(Request.Room.NONE) && write.root().hasRanges();
           case Command.RevokeLease revoke -> ownership.leases().isWide(revoke.lease());
+          case Command.RevokeLeases(var ids) -> ids.stream().anyMatch(ownership.leases()::isWide);
           case Command.ExpireLeases expire ->
               expire.leases().stream().anyMatch(each -> ownership.leases().isWide(each.lease()));
           case Command.EndHoldings _ -> true;

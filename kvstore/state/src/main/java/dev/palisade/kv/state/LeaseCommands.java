@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,7 @@ final class LeaseCommands {
       case Command.ExpireLeases(var term, var expiring) ->
           new Outcome.LeasesExpired(term == entryTerm ? expire(expiring, batch) : 0);
       case Command.RevokeLease(var lease, var guards) -> revoke(lease, guards, batch);
+      case Command.RevokeLeases(var ids) -> revokeOwn(ids, owner, batch);
     };
   }
 
@@ -243,6 +245,25 @@ final class LeaseCommands {
     long deleted = lease.keys;
     long revision = end(List.of(lease), batch);
     return new Outcome.LeaseRevoked(true, deleted, revision);
+  }
+
+  private Outcome revokeOwn(List<Long> ids, String owner, Batch batch) {
+    Map<Long, Lease> ended = new TreeMap<>();
+    ExpiryBudget budget = new ExpiryBudget();
+    int count = 0;
+    for (long id : ids) {
+      Lease lease = leases.find(id);
+      if (lease == null) {
+        leases.ids().bar(id, batch);
+      } else if (lease.owner.equals(owner) && budget.take(lease)) {
+        ended.put(id, lease);
+      } else {
+        break;
+      }
+      count++;
+    }
+    end(List.copyOf(ended.values()), batch);
+    return new Outcome.LeasesRevoked(count);
   }
 
   /** Ends leases; returns the newest revision before their locks are passed on. Keeps E2. */

@@ -51,6 +51,7 @@ class ModelTest {
               "LeasesCheckpointed",
               "LeasesExpired",
               "LeaseRevoked",
+              "LeasesRevoked",
               "LeaseEnded",
               "Acquired",
               "SpareAcquired",

@@ -12,6 +12,7 @@ import dev.palisade.kv.state.command.Command.Proclaim;
 import dev.palisade.kv.state.command.Command.Remaining;
 import dev.palisade.kv.state.command.Command.RenewLeases;
 import dev.palisade.kv.state.command.Command.RevokeLease;
+import dev.palisade.kv.state.command.Command.RevokeLeases;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.lease.LeaseView;
@@ -39,7 +40,10 @@ final class OwnershipWords {
     long renewals = command.intOption("renewals", 0);
     return switch (what) {
       case "renew" -> new RenewLeases(leases);
-      case "revoke" -> new RevokeLease(leases.getFirst(), List.of());
+      case "revoke" ->
+          leases.size() == 1
+              ? new RevokeLease(leases.getFirst(), List.of())
+              : new RevokeLeases(leases);
       case "expire" ->
           new ExpireLeases(
               command.intOption("term", (int) term),
@@ -129,6 +133,7 @@ final class OwnershipWords {
           ended.isEmpty() ? "renewed" : "ended before: " + ended;
       case Outcome.LeasesCheckpointed(var count) -> count + " checkpointed";
       case Outcome.LeasesExpired(var count) -> count + " expired";
+      case Outcome.LeasesRevoked(var count) -> count + " revoked";
       case Outcome.LeaseRevoked(var existed, var deleted, var revision) ->
           existed
               ? "revision " + revision + ", " + deleted + " keys deleted"

@@ -215,13 +215,19 @@ public final class RandomRequests {
       case 6 ->
           new Command.ExpireLeases(
               term, some.stream().map(id -> new Command.Expiring(id, renewals)).toList());
-      default -> new Command.RevokeLease(lease(), List.of());
+      default ->
+          random.nextInt(3) == 0
+              ? new Command.RevokeLeases(list(4, this::lease))
+              : new Command.RevokeLease(lease(), List.of());
     };
   }
 
   private Command withSpare(long spare) {
     return switch (random.nextInt(6)) {
-      case 0 -> new Command.RevokeLease(spare, List.of());
+      case 0 ->
+          random.nextInt(3) == 0
+              ? new Command.RevokeLeases(List.of(lease(), spare))
+              : new Command.RevokeLease(spare, List.of());
       case 1 -> new Command.SpareAcquire(acquire(pick(LOCKS), lease()), 0);
       default -> new Command.SpareAcquire(acquire(pick(FENCES), spare), 1 + random.nextInt(10));
     };

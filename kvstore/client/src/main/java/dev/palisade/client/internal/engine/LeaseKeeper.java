@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseKeeper {
   private static final int MAX_LEASES = 1_024;
-  private static final int BYTES_PER_LEASE = 10;
+  private static final int BYTES_PER_LEASE = 20;
   private static final int ENVELOPE_BYTES = 32;
 
   /** How often the clocks are compared, to notice that the machine slept. */
@@ -66,6 +67,14 @@ public final class LeaseKeeper {
 
     /** The lease is certain for longer. */
     void renewed(LeaseWindow window);
+
+    /** The ticket with which the lease holds a native lock; 0 for none. */
+    default long ticket() {
+      return 0;
+    }
+
+    /** A renewal has not confirmed the {@link #ticket}, or is refused, or takes long. */
+    default void ticketInDoubt() {}
 
     /** The store has refused a renewal. The keeper tries again while the lease lasts. */
     default void refused(Error why) {}
@@ -132,6 +141,13 @@ public final class LeaseKeeper {
         renewalNanos = next.renewalNanos();
         schedule(now);
         holder.renewed(next);
+      }
+    }
+
+    private void doubtTicketUnlessIn(Set<Long> held) {
+      long ticket = holder.ticket();
+      if (!ended && ticket != 0 && !held.contains(ticket)) {
+        holder.ticketInDoubt();
       }
     }
 
@@ -270,6 +286,16 @@ public final class LeaseKeeper {
       super(Kind.REPEATABLE, latestEnd(leases), ENVELOPE_BYTES + BYTES_PER_LEASE * leases.size());
       this.leases = leases;
       cluster = leases.get(0).cluster;
+      if (leases.stream().anyMatch(kept -> kept.holder.ticket() != 0)) {
+        timers.schedule(this::doubtIfUnanswered, leases.get(0).window.ttlNanos() / 3);
+      }
+    }
+
+    /** A renewal that goes through the log may wait while the store still answers reads. */
+    private void doubtIfUnanswered() {
+      if (!hasEnded()) {
+        leases.forEach(kept -> kept.doubtTicketUnlessIn(Set.of()));
+      }
     }
 
     @Override
@@ -292,13 +318,21 @@ public final class LeaseKeeper {
       sent = clocks.get();
       RenewLeasesRequest.Builder request = RenewLeasesRequest.newBuilder();
       // A lease that has ended here must not live any longer in the store.
-      leases.stream().filter(kept -> !kept.ended).forEach(kept -> request.addLeases(kept.lease));
+      for (Kept kept : leases) {
+        if (!kept.ended) {
+          request.addLeases(kept.lease).addTickets(kept.holder.ticket());
+        }
+      }
+      if (request.getTicketsList().stream().allMatch(ticket -> ticket == 0)) {
+        request.clearTickets();
+      }
       operation.setRenewLeases(request).setCluster(cluster);
     }
 
     @Override
     protected void answered(Result result) {
       List<Long> ended = result.getRenewLeases().getEndedList();
+      Set<Long> held = new TreeSet<>(result.getRenewLeases().getHeldTicketsList());
       ClockReading now = clocks.get();
       long answeredBy = result.getCluster() == 0 ? cluster : result.getCluster();
       boolean isRestored = cluster != 0 && answeredBy != cluster;
@@ -311,6 +345,7 @@ public final class LeaseKeeper {
           kept.lose(late); // The holder may have seen the loss already, and stopped its work.
         } else {
           kept.renewed(new LeaseWindow(sent, kept.window.ttlNanos()), now);
+          kept.doubtTicketUnlessIn(held);
         }
       }
       wakeForNext();
@@ -322,6 +357,7 @@ public final class LeaseKeeper {
         leases.forEach(kept -> kept.lose(LeaseLoss.CLUSTER_CHANGED));
       }
       leases.stream().filter(kept -> !kept.ended).forEach(kept -> kept.holder.refused(error));
+      leases.forEach(kept -> kept.doubtTicketUnlessIn(Set.of()));
       tryAgain();
     }
 

@@ -380,6 +380,7 @@ public final class Space {
         || command instanceof Command.OpenSession
         || command instanceof Command.CloseSession
         || command instanceof Command.RevokeLease
+        || command instanceof Command.RevokeLeases
         || command instanceof Command.Leave
         || command instanceof Command.Freeing
         || command instanceof Command.RemoveQuota

@@ -39,7 +39,10 @@ public record AuditedOperation(
         operation.hasChangeAccess()
             ? WireAccess.subject(operation.getChangeAccess())
             : Subjects.of(operation);
-    int others = operation.hasTxn() ? othersIn(operation.getTxn()) : 0;
+    int others =
+        operation.hasTxn()
+            ? othersIn(operation.getTxn())
+            : Math.max(0, operation.getRevokeLease().getLeasesCount() - 1);
     return new AuditedOperation(kindOf(operation), operation.getRequestCase(), subject, others);
   }
 

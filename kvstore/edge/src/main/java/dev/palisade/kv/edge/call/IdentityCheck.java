@@ -246,7 +246,10 @@ public final class IdentityCheck {
           operation.getRenewLeases().getLeasesList().stream().findFirst().orElse(0L);
       case LEASE_TIME_TO_LIVE -> operation.getLeaseTimeToLive().getLease();
       case FENCED_REVOKE -> operation.getFencedRevoke().getLease();
-      case REVOKE_LEASE -> operation.getRevokeLease().getLease();
+      case REVOKE_LEASE ->
+          operation.getRevokeLease().getLeasesList().stream()
+              .findFirst()
+              .orElse(operation.getRevokeLease().getLease());
       default -> 0;
     };
   }

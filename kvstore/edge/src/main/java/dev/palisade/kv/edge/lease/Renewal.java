@@ -14,6 +14,7 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.core.Effect.Refusal;
@@ -36,9 +37,7 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   private final Replica<Outcome> replica;
   private final TreeSet<Long> leases;
 
-  /** The leases whose time to live the answer gives, in the order of the request. */
-  private final List<Long> listed;
-
+  private final RenewLeasesRequest request;
   private final RenewLeasesResponse.Builder response = RenewLeasesResponse.newBuilder();
   private final TreeMap<Long, Long> ttlMillis = new TreeMap<>();
   private ByteBuffer payload = ByteBuffer.allocate(0);
@@ -46,7 +45,7 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   private volatile boolean isRecorded;
 
   /**
-   * @throws IllegalArgumentException if it names too many leases
+   * @throws IllegalArgumentException if it names too many leases, or tickets that do not fit them
    */
   Renewal(
       Operation operation,
@@ -60,16 +59,18 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
     this.unanswered = unanswered;
     nextHoldNanos = arrival.nowNanos();
     this.replica = replica;
-    int count = operation.getRenewLeases().getLeasesCount();
+    request = operation.getRenewLeases();
+    int count = request.getLeasesCount();
     if (count > Limits.LEASES_AT_ONCE) {
       throw new IllegalArgumentException(
           "%,d leases at once; renew at most %,d".formatted(count, Limits.LEASES_AT_ONCE));
     }
-    leases = new TreeSet<>(operation.getRenewLeases().getLeasesList());
-    listed =
-        operation.getRenewLeases().getWithTtl()
-            ? operation.getRenewLeases().getLeasesList()
-            : List.of();
+    if (request.getTicketsCount() != 0 && request.getTicketsCount() != count) {
+      throw new IllegalArgumentException(
+          "%,d tickets for %,d leases; give one for each lease, or none"
+              .formatted(request.getTicketsCount(), count));
+    }
+    leases = new TreeSet<>(request.getLeasesList());
   }
 
   @Override
@@ -131,6 +132,11 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
         throughLog.add(id);
       }
     }
+    for (int i = 0; i < request.getTicketsCount(); i++) {
+      if (state().ownership().holds(request.getLeases(i), request.getTickets(i))) {
+        response.addHeldTickets(request.getTickets(i));
+      }
+    }
     if (throughLog.isEmpty()) {
       answer();
     } else {
@@ -144,7 +150,7 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   private void answer() {
     isRecorded = true;
     TreeSet<Long> ended = new TreeSet<>(response.getEndedList());
-    for (long id : listed) {
+    for (long id : request.getWithTtl() ? request.getLeasesList() : List.<Long>of()) {
       response.addTtlMillis(ended.contains(id) ? 0 : ttlMillis.getOrDefault(id, 0L));
     }
     if (claim()) {

@@ -24,6 +24,7 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProclaimRequest;
 import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.RevokeLeaseRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -103,8 +104,7 @@ public final class WireCommands {
       case OPEN_SESSION -> openSession(operation.getOpenSession());
       case CLOSE_SESSION -> new Command.CloseSession(operation.getCloseSession().getSession());
       case GRANT_LEASE -> grantLease(operation.getGrantLease());
-      case REVOKE_LEASE ->
-          new Command.RevokeLease(operation.getRevokeLease().getLease(), List.of());
+      case REVOKE_LEASE -> revoke(operation.getRevokeLease());
       case FENCED_REVOKE ->
           new Command.RevokeLease(
               operation.getFencedRevoke().getLease(),
@@ -231,6 +231,16 @@ public final class WireCommands {
     return grant.getLease() == 0 && grant.getTtlMillis() <= Limits.MOST_LEASE_MILLIS
         ? new Command.GrantLease(grant.getTtlMillis())
         : new Command.GrantLeaseAs(grant.getLease(), grant.getTtlMillis());
+  }
+
+  private static Command revoke(RevokeLeaseRequest revoke) {
+    if (revoke.getLeasesCount() == 0) {
+      return new Command.RevokeLease(revoke.getLease(), List.of());
+    }
+    if (revoke.getLease() != 0) {
+      throw new IllegalArgumentException("lease and leases are both set; give one of them");
+    }
+    return new Command.RevokeLeases(revoke.getLeasesList());
   }
 
   private static Command openSession(OpenSessionRequest open) {

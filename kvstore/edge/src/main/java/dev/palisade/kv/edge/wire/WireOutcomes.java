@@ -186,6 +186,8 @@ public final class WireOutcomes {
                   .setExisted(existed)
                   .setDeleted(deletedKeys)
                   .setRevision(revision));
+      case Outcome.LeasesRevoked(var count) ->
+          result.setRevokeLease(RevokeLeaseResponse.newBuilder().setEnded(count));
       case Outcome.LeasesCheckpointed _, Outcome.LeasesExpired _ ->
           throw new IllegalArgumentException("only the leader proposes this: " + outcome);
     }

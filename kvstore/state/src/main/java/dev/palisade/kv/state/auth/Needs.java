@@ -164,7 +164,8 @@ public final class Needs {
 
   private void walk(Command.LeaseCommand command) {
     switch (command) {
-      case Command.GrantLease _, Command.GrantLeaseAs _ -> cluster(Verb.LEASE);
+      case Command.GrantLease _, Command.GrantLeaseAs _, Command.RevokeLeases _ ->
+          cluster(Verb.LEASE);
       case Command.SpareAcquire(var acquire, var ttlMillis) when ttlMillis == 0 -> walk(acquire);
       case Command.SpareAcquire(var acquire, _) -> {
         cluster(Verb.LEASE);

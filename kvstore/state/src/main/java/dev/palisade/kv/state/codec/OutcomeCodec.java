@@ -63,6 +63,7 @@ public final class OutcomeCodec {
   private static final int PAGED_TXN_DONE = 80;
   private static final int SPARE_ACQUIRED = 81;
   private static final int LOCKED_NATIVELY = 95;
+  private static final int LEASES_REVOKED = 96;
 
   private OutcomeCodec() {}
 
@@ -263,6 +264,7 @@ public final class OutcomeCodec {
       }
       case Outcome.LeasesCheckpointed(var count) -> writeNumber(writer, LEASES_CHECKPOINTED, count);
       case Outcome.LeasesExpired(var count) -> writeNumber(writer, LEASES_EXPIRED, count);
+      case Outcome.LeasesRevoked(var count) -> writeNumber(writer, LEASES_REVOKED, count);
       case Outcome.LeaseRevoked(var existed, var deletedKeys, var revision) -> {
         writer.number8(LEASE_REVOKED);
         writer.bool(existed);
@@ -315,6 +317,7 @@ public final class OutcomeCodec {
       case LEASES_RENEWED -> new Outcome.LeasesRenewed(reader.list(1, reader::varint));
       case LEASES_CHECKPOINTED -> new Outcome.LeasesCheckpointed(reader.smallNumber());
       case LEASES_EXPIRED -> new Outcome.LeasesExpired(reader.smallNumber());
+      case LEASES_REVOKED -> new Outcome.LeasesRevoked(reader.smallNumber());
       case LEASE_REVOKED ->
           new Outcome.LeaseRevoked(reader.bool(), reader.varint(), reader.varint());
       case ACQUIRED -> readPlace(reader);

@@ -78,6 +78,7 @@ public final class RequestCodec {
   private static final int SPARE_ACQUIRE = 83;
   private static final int FORCED_GRANT = 90;
   private static final int REPLACE_PROTECTION = 91;
+  private static final int REVOKE_LEASES = 92;
 
   private RequestCodec() {}
 
@@ -388,6 +389,10 @@ public final class RequestCodec {
           writer.varint(each.renewals());
         }
       }
+      case Command.RevokeLeases(var leases) -> {
+        writeNumber(writer, REVOKE_LEASES, leases.size());
+        leases.forEach(writer::varint);
+      }
       case Command.RevokeLease(var lease, var guards) -> {
         writeNumber(writer, guards.isEmpty() ? REVOKE_LEASE : FENCED_REVOKE, lease);
         if (!guards.isEmpty()) {
@@ -446,6 +451,7 @@ public final class RequestCodec {
               reader.varint(),
               reader.list(2, () -> new Command.Expiring(reader.varint(), reader.varint())));
       case REVOKE_LEASE -> new Command.RevokeLease(reader.varint(), List.of());
+      case REVOKE_LEASES -> new Command.RevokeLeases(reader.list(1, reader::varint));
       case FENCED_REVOKE -> new Command.RevokeLease(reader.varint(), FieldCodec.readGuards(reader));
       case ACQUIRE -> readAcquire(reader);
       case SPARE_ACQUIRE -> new Command.SpareAcquire(readAcquire(reader), reader.varint());

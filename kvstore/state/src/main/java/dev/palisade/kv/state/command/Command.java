@@ -19,6 +19,7 @@ public sealed interface Command {
   default boolean readsRows() {
     return this instanceof Compact
         || this instanceof ExpireLeases
+        || this instanceof RevokeLeases
         || this instanceof EndHoldings
         || (this instanceof Txn txn && txn.root.readsThePast());
   }
@@ -31,7 +32,7 @@ public sealed interface Command {
       case RevokeLease(_, var guards) when !guards.isEmpty() -> FeatureLevel.ONE_TRANSACTION;
       case ProtectByLock(_, var lock) when lock.requiresRevision() -> FeatureLevel.REVISION_PROOFS;
       case Grant grant when grant.force -> FeatureLevel.SAFE_DEFAULTS;
-      case ReplaceProtection _ -> FeatureLevel.SAFE_DEFAULTS;
+      case ReplaceProtection _, RevokeLeases _ -> FeatureLevel.SAFE_DEFAULTS;
       case SpareAcquire _ -> FeatureLevel.SPARE_LEASES;
       case ProtectByLock _, GrantLeaseAs _ -> FeatureLevel.ANY_NODE;
       case ChangeAccessIf(_, var change, _) ->
@@ -219,6 +220,12 @@ public sealed interface Command {
    * afterwards.
    */
   record RevokeLease(long lease, List<Guard> guards) implements LeaseCommand {}
+
+  /**
+   * Revokes leases of the caller at one revision. It stops before a lease of another principal, and
+   * before one that would make it end too much at once.
+   */
+  record RevokeLeases(List<Long> leases) implements LeaseCommand {}
 
   /**
    * A lease of a checkpoint.

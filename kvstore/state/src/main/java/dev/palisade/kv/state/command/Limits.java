@@ -102,7 +102,7 @@ public final class Limits {
   /** For {@link Command.GrantLeaseAs}: 285 years, whose nanoseconds still fit a long. */
   public static final long LONGEST_LEASE_MILLIS = 9_000_000_000_000L;
 
-  /** Leases that one command may renew, checkpoint or expire. */
+  /** Leases that one command may renew, checkpoint, revoke or expire. */
   public static final int LEASES_AT_ONCE = 1_024;
 
   /**
@@ -428,6 +428,7 @@ public final class Limits {
               tooManyLeases(leases.size()),
               checkOrder(leases.stream().map(Command.Expiring::lease).toList()));
       case Command.RevokeLease(_, var guards) -> checkGuards(guards);
+      case Command.RevokeLeases(var leases) -> tooManyLeases(leases.size());
     };
   }
 

@@ -63,6 +63,9 @@ public sealed interface Outcome {
 
   record LeaseRevoked(boolean existed, long deletedKeys, long revision) implements OfLease {}
 
+  /** So many of the named leases, counted from the first, do not exist any more. */
+  record LeasesRevoked(int count) implements OfLease {}
+
   /** The results of commands for locks. */
   sealed interface OfLock extends Outcome {}
 

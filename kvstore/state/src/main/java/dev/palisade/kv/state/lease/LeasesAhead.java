@@ -52,6 +52,7 @@ public final class LeasesAhead {
   private void addOfLease(Command.LeaseCommand command, long index) {
     switch (command) {
       case Command.RevokeLease revoke -> shortened.put(revoke.lease(), index);
+      case Command.RevokeLeases(var ids) -> ids.forEach(id -> shortened.put(id, index));
       case Command.ExpireLeases expire ->
           expire.leases().forEach(each -> shortened.put(each.lease(), index));
       case Command.CheckpointLeases checkpoint ->

@@ -168,6 +168,13 @@ public final class Ownership {
                 });
   }
 
+  /** Whether the place with this ticket belongs to the lease, and holds its lock. */
+  public boolean holds(long id, long ticket) {
+    Lease lease = leases.find(id);
+    String lock = lease == null || lease.placeCount() == 0 ? null : lease.places().get(ticket);
+    return lock != null && locks.find(lock, ticket) instanceof Place place && place.isHeld();
+  }
+
   /** The principal that may use the lease; empty for everybody; null if it does not exist. */
   public @Nullable String ownerOf(long lease) {
     Lease found = leases.find(lease);

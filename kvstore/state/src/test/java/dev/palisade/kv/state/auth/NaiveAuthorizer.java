@@ -64,7 +64,8 @@ final class NaiveAuthorizer {
       case Command.Unprotect unprotect ->
           mayProtect(who, unprotect.prefix()) && mayGuard(who, unprotect.guards());
       case Command.OpenSession _ -> true;
-      case Command.GrantLease _, Command.GrantLeaseAs _ -> has(who, Verb.LEASE);
+      case Command.GrantLease _, Command.GrantLeaseAs _, Command.RevokeLeases _ ->
+          has(who, Verb.LEASE);
       case Command.RenewLeases renew ->
           has(who, Verb.LEASE) && renew.leases().stream().allMatch(lease -> owns(who, lease));
       case Command.RevokeLease revoke ->
