@@ -19,10 +19,10 @@ import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.Rules;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -248,7 +248,7 @@ final class LeaseCommands {
   }
 
   private Outcome revokeOwn(List<Long> ids, String owner, Batch batch) {
-    Map<Long, Lease> ended = new TreeMap<>();
+    Map<Long, Lease> ended = new LinkedHashMap<>();
     ExpiryBudget budget = new ExpiryBudget();
     int count = 0;
     for (long id : ids) {
