@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /**
  * The addresses of the members: first those in the client's settings, then those that the members
@@ -17,6 +18,9 @@ import java.util.TreeMap;
 final class KnownMembers {
   /** How often the client asks for the members. */
   private static final long REFRESH_NANOS = 10_000_000_000L;
+
+  /** A question costs as much as several renewals, so an engine with all its spares asks less. */
+  private static final long RARE_REFRESH_NANOS = 30_000_000_000L;
 
   private final EngineSettings settings;
   private final Timers timers;
@@ -57,6 +61,12 @@ final class KnownMembers {
     prepareNanos = timers.nanoTime() + LeaderTracker.RUSH_NANOS;
   }
 
+  /** The next question comes at any time in the period after the rush. */
+  void refreshLater(RandomGenerator random) {
+    nextRefreshNanos =
+        timers.nanoTime() + LeaderTracker.RUSH_NANOS + random.nextLong(REFRESH_NANOS);
+  }
+
   /** The other members to which a connection is open. */
   List<String> connectedBeside(String endpoint) {
     return named.stream()
@@ -78,7 +88,9 @@ final class KnownMembers {
     if (now - nextRefreshNanos < 0) {
       return;
     }
-    nextRefreshNanos = now + REFRESH_NANOS;
+    boolean hasAllSpares =
+        settings.isFrugal() && !named.isEmpty() && named.stream().allMatch(streams::isConnected);
+    nextRefreshNanos = now + (hasAllSpares ? RARE_REFRESH_NANOS : REFRESH_NANOS);
     String asked = nextToAsk(leader);
     streams.askStatus(
         asked,

@@ -138,7 +138,7 @@ final class LeaderTracker {
   }
 
   private void takeDetour(String endpoint) {
-    members.prepareLater();
+    members.refreshLater(random);
     detourEndNanos = timers.nanoTime() + RUSH_NANOS;
     detour = endpoint;
     connectTo(endpoint, doubtedTerm);

@@ -68,7 +68,7 @@ final class FrugalEngineTest {
 
     assertThat(streams.opened).hasSize(2);
     assertThat(streams.last().endpoint).isNotEqualTo("one:1");
-    assertThat(streams.asked).as("only for the members").hasSize(1).doesNotContain("one:1");
+    assertThat(streams.asked).isEmpty();
     assertThat(streams.prepared).as("during the rush").isEmpty();
   }
 
@@ -121,7 +121,7 @@ final class FrugalEngineTest {
     meetTheMembers();
 
     for (int round = 0; round < NODES.size(); round++) {
-      time.passMillis(10_000);
+      time.passMillis(30_000);
       put();
       answerPut();
     }
