@@ -1,7 +1,10 @@
 package dev.palisade.client;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.proto.kv.LockMode;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,8 @@ public final class AcquireOptions {
           null,
           "process " + ProcessHandle.current().pid(),
           new Share(LockMode.EXCLUSIVE, 0, 0, false),
-          Probes.NONE);
+          Probes.NONE,
+          List.of());
 
   /** A longer wait is the same for every program, and would overflow as nanoseconds. */
   private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
@@ -38,14 +42,26 @@ public final class AcquireOptions {
   private final String holder;
   private final Share share;
   private final Probes probes;
+  private final List<ByteString> readKeys;
 
   private AcquireOptions(
-      Duration ttl, @Nullable Duration wait, String holder, Share share, Probes probes) {
+      Duration ttl,
+      @Nullable Duration wait,
+      String holder,
+      Share share,
+      Probes probes,
+      List<ByteString> readKeys) {
+    if (share.mode() == LockMode.PERMITS && !readKeys.isEmpty()) {
+      throw new IllegalArgumentException(
+          "holders of permits write at the same time, so a value that came with the lock may be old;"
+              + " leave out reading()");
+    }
     this.ttl = ttl;
     this.wait = wait;
     this.holder = holder;
     this.share = share;
     this.probes = probes;
+    this.readKeys = readKeys;
   }
 
   /** One holder at a time, a TTL of 10 s, and no limit for the wait. */
@@ -63,7 +79,7 @@ public final class AcquireOptions {
 
   /** Replaces the time to live, see {@link #ttl}, and keeps the other options. */
   public AcquireOptions withTtl(Duration ttl) {
-    return new AcquireOptions(LeaseRequests.requireTtl(ttl), wait, holder, share, probes);
+    return new AcquireOptions(LeaseRequests.requireTtl(ttl), wait, holder, share, probes, readKeys);
   }
 
   /**
@@ -79,17 +95,17 @@ public final class AcquireOptions {
       throw new IllegalArgumentException("the time to wait must not be negative, was " + wait);
     }
     Duration limit = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
-    return new AcquireOptions(ttl, limit, holder, share, probes);
+    return new AcquireOptions(ttl, limit, holder, share, probes, readKeys);
   }
 
   /** Waits without a limit. */
   AcquireOptions patiently() {
-    return new AcquireOptions(ttl, null, holder, share, probes);
+    return new AcquireOptions(ttl, null, holder, share, probes, readKeys);
   }
 
   /** Free text of up to 256 bytes that refusals, lists and observers show. */
   public AcquireOptions holder(String holder) {
-    return new AcquireOptions(ttl, wait, Utf8.checked("holder", holder), share, probes);
+    return new AcquireOptions(ttl, wait, Utf8.checked("holder", holder), share, probes, readKeys);
   }
 
   /**
@@ -98,7 +114,7 @@ public final class AcquireOptions {
    */
   public AcquireOptions shared() {
     return new AcquireOptions(
-        ttl, wait, holder, new Share(LockMode.SHARED, 0, 0, share.isEtcd()), probes);
+        ttl, wait, holder, new Share(LockMode.SHARED, 0, 0, share.isEtcd()), probes, readKeys);
   }
 
   /**
@@ -113,7 +129,12 @@ public final class AcquireOptions {
           "permits must be 1 to the limit of " + limit + ", was " + permits);
     }
     return new AcquireOptions(
-        ttl, wait, holder, new Share(LockMode.PERMITS, permits, limit, share.isEtcd()), probes);
+        ttl,
+        wait,
+        holder,
+        new Share(LockMode.PERMITS, permits, limit, share.isEtcd()),
+        probes,
+        readKeys);
   }
 
   /**
@@ -124,7 +145,29 @@ public final class AcquireOptions {
    * @throws IllegalArgumentException together with {@link #shared} or {@link #permits(long, long)}
    */
   public AcquireOptions etcd() {
-    return new AcquireOptions(ttl, wait, holder, new Share(share.mode(), 0, 0, true), probes);
+    return new AcquireOptions(
+        ttl, wait, holder, new Share(share.mode(), 0, 0, true), probes, readKeys);
+  }
+
+  /**
+   * Asks for the values of these keys with the lock, so that {@link LockHandle#read} needs no call.
+   * Replaces the keys of an earlier call. An {@link #etcd} lock brings no values.
+   *
+   * @param keys at most 16
+   * @throws IllegalArgumentException together with {@link #permits(long, long)}
+   */
+  public AcquireOptions reading(String... keys) {
+    return reading(Arrays.stream(keys).map(Bytes::of).toList());
+  }
+
+  /** As {@link #reading(String...)}. */
+  public AcquireOptions reading(List<Bytes> keys) {
+    return new AcquireOptions(
+        ttl, wait, holder, share, probes, keys.stream().map(Bytes::content).toList());
+  }
+
+  List<ByteString> readKeys() {
+    return readKeys;
   }
 
   boolean isExclusive() {
@@ -146,7 +189,7 @@ public final class AcquireOptions {
    * moment when the lock is granted. Default: renews always.
    */
   public AcquireOptions renewWhile(LeaseProbe another) {
-    return new AcquireOptions(ttl, wait, holder, share, probes.and(another));
+    return new AcquireOptions(ttl, wait, holder, share, probes.and(another), readKeys);
   }
 
   /** Only the time to live, the holder and the probes: what a candidate of an election uses. */
@@ -155,7 +198,7 @@ public final class AcquireOptions {
       throw new IllegalArgumentException(
           "an election is always native; leave out etcd(), or take the lock with locks()");
     }
-    return new AcquireOptions(ttl, null, holder, STANDARD.share, probes);
+    return new AcquireOptions(ttl, null, holder, STANDARD.share, probes, List.of());
   }
 
   Duration ttl() {

@@ -10,6 +10,7 @@ import dev.palisade.client.Attempt.Pausing;
 import dev.palisade.client.Attempt.Queued;
 import dev.palisade.client.Attempt.State;
 import dev.palisade.client.LockKind.Place;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,6 +38,9 @@ final class Acquisition {
   private final Attempt rules;
   private final AtomicReference<State> state;
   private final CompletableFuture<LockHandle> result = new CompletableFuture<>();
+
+  /** Those of the newest lease. */
+  private volatile @Nullable GrantValues values;
 
   /**
    * What the caller asks for.
@@ -157,6 +161,7 @@ final class Acquisition {
   /** Goes on with a new lease. */
   private void begin(Leasing from, KeptLease lease, State next) {
     lease.nameAs(wish.lock());
+    values = new GrantValues(wish.options().readKeys(), calls.ownWrites(), lease);
     // A callback of the caller may block before this attempt hears that its future has ended.
     lease.renewWhile(
         () ->
@@ -234,7 +239,9 @@ final class Acquisition {
       lease.checkBy(new TakenCheck(leases, wish.kind(), lease, held.place()));
       FenceToken token =
           wish.kind().tokenOf(lease.id(), leases.clusterOf(lease), held.place().token());
-      isTaken = result.complete(new LockHandle(token, lease, calls));
+      GrantValues granted = Objects.requireNonNull(values);
+      granted.granted(held.place().reads());
+      isTaken = result.complete(new LockHandle(token, lease, granted, calls));
     } finally {
       if (!isTaken) {
         lease.release();

@@ -30,6 +30,7 @@ final class Calls {
   private final CallbackWatch watch;
   private final Consumer<Acknowledgement> acknowledgements;
   private final WireOrigins origins = new WireOrigins();
+  private final OwnWrites ownWrites = new OwnWrites();
 
   /** Gets the stages of each admitted attempt; null if nobody asked for them. */
   private volatile @Nullable Consumer<List<CallStage>> explained;
@@ -79,6 +80,10 @@ final class Calls {
     return origins;
   }
 
+  OwnWrites ownWrites() {
+    return ownWrites;
+  }
+
   /** The thread that receives the answers. */
   EngineThread thread() {
     return thread;
@@ -123,7 +128,8 @@ final class Calls {
     }
   }
 
-  private <T> CompletableFuture<T> admit(Request<T> request) {
+  /** Starts a call for a thread that will wait for it; that first waits for room. */
+  <T> CompletableFuture<T> admit(Request<T> request) {
     requireOtherThread(request.what());
     Pending<T> pending = new Pending<>(request.blocking(true));
     if (request.bytes > MAX_BYTES) {
@@ -322,6 +328,11 @@ final class Calls {
 
     /** The engine and the {@link CallbackWatch} may both end it; the first one decides. */
     private Outcome<T> settle(Outcome<T> how) {
+      if (request.kind == Kind.MUTATION
+          && !ownWrites.isEmpty()
+          && !(how.failure instanceof RefusedException)) {
+        ownWrites.ended(request.onWire(), how.answer);
+      }
       return Objects.requireNonNullElse(outcome.compareAndExchange(null, how), how);
     }
 

@@ -146,6 +146,49 @@ public final class FencedLock implements Lock {
   }
 
   /**
+   * As {@link LockHandle#read(String)}.
+   *
+   * @throws IllegalMonitorStateException if this thread does not hold the lock
+   */
+  public GetResult read(String key) {
+    return read(Bytes.of(key));
+  }
+
+  /** As {@link #read(String)}. */
+  public GetResult read(Bytes key) {
+    return ownHold().handle.read(key);
+  }
+
+  /**
+   * As {@link LockHandle#commit}. Call {@link #unlock} afterwards as always; it then releases
+   * nothing.
+   *
+   * @throws IllegalMonitorStateException if this thread does not hold the lock
+   * @throws IllegalStateException if it holds the lock more than once, because the outer code still
+   *     relies on it
+   */
+  public TxnResult commit(Txn txn) {
+    return lastHold().commit(txn);
+  }
+
+  /** As {@link #commit}, without waiting; but {@link #unlock} waits for the transaction. */
+  public CompletableFuture<TxnResult> commitAsync(Txn txn) {
+    return lastHold().commitAsync(txn);
+  }
+
+  /** Lets the next thread join the queue in the store. */
+  private LockHandle lastHold() {
+    Hold own = ownHold();
+    if (own.count > 1) {
+      throw new IllegalStateException(
+          "this thread holds lock '%s' %d times, and a commit would release all; write with its token"
+              .formatted(name, own.count));
+    }
+    own.use.end();
+    return own.handle;
+  }
+
+  /**
    * Whether this thread holds the lock, and the store cannot have given it to another client yet.
    */
   public boolean isHeldByCurrentThread() {
@@ -182,7 +225,7 @@ public final class FencedLock implements Lock {
       return;
     }
     try {
-      current.handle.ensureHeld();
+      current.handle.kept().ensureNotLost();
     } finally {
       holds.remove(name);
       current.use.end();
@@ -265,7 +308,7 @@ public final class FencedLock implements Lock {
       own.abandon();
       if (!own.knowsLoss) {
         own.knowsLoss = true;
-        own.handle.ensureHeld();
+        own.handle.kept().ensureNotLost();
       }
       return false;
     }

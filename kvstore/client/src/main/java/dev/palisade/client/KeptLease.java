@@ -22,10 +22,16 @@ final class KeptLease implements LeaseKeeper.Holder {
   /** Completed when the lease is lost; never when it is released. */
   private final CompletableFuture<LossReason> loss = new CompletableFuture<>();
 
+  /** Completed when the client no longer tracks the lease. */
+  private final CompletableFuture<Void> forgotten = new CompletableFuture<>();
+
   private volatile LeaseWindow window;
   private volatile Probes probes = Probes.NONE;
   private volatile @Nullable TakenCheck check;
   private volatile @Nullable CompletableFuture<Boolean> revoked;
+
+  /** Null unless the holder has sent its last write; says whether that has ended the lease. */
+  private volatile @Nullable CompletableFuture<Boolean> commit;
 
   /** The lock that it serves; null for a lease of the program. */
   private volatile @Nullable String lock;
@@ -159,9 +165,47 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   /** As {@link #ensureHeld}, but the program may have let it go. */
   void ensureNotLost() {
-    if (revoked == null || loss.isDone()) {
+    if (commit == null && (revoked == null || loss.isDone())) {
       ensureHeld();
     }
+  }
+
+  /**
+   * The holder lets go with a last write. The lease is renewed until that has ended, and is then
+   * revoked unless the write has ended it. A lease that is lost may be revoked already.
+   *
+   * @throws IllegalStateException if the program has let go before
+   */
+  synchronized void releaseBy(CompletableFuture<Boolean> hasEndedLease) {
+    if (commit != null || (revoked != null && !loss.isDone())) {
+      throw new IllegalStateException(describe() + " was released by this client");
+    }
+    commit = hasEndedLease;
+    if (revoked == null) {
+      revoked = hasEndedLease.thenCompose(this::afterCommit);
+    }
+  }
+
+  private CompletableFuture<Boolean> afterCommit(boolean hasEnded) {
+    leases.onKeepersThread(this::forget, () -> {});
+    if (!hasEnded) {
+      return leases.revoke(this);
+    }
+    leases.forget(this);
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /** The holder's last write; null if it has sent none. */
+  @Nullable CompletableFuture<Boolean> commit() {
+    return commit;
+  }
+
+  void whenForgotten(Runnable task) {
+    var unused = forgotten.thenRun(task);
+  }
+
+  void forgotten() {
+    forgotten.complete(null);
   }
 
   /** Ends renewals and the lease. The same future each time. */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -199,6 +200,7 @@ final class KeptLeases implements AutoCloseable {
   /** Stops tracking a lease. */
   void forget(KeptLease lease) {
     live.remove(lease);
+    lease.forgotten();
   }
 
   /**
@@ -312,6 +314,10 @@ final class KeptLeases implements AutoCloseable {
 
   private void finish(List<KeptLease> open, List<CompletableFuture<?>> stopped) {
     Waiting.quietly(allOf(stopped), LISTENER_PATIENCE);
+    open.forEach(KeptLease::release);
+    Waiting.quietly(
+        allOf(open.stream().map(KeptLease::commit).filter(Objects::nonNull).toList()),
+        callTimeout());
     List<KeptLease> left = open;
     for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
       before = left.size();

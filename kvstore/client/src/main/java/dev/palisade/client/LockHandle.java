@@ -1,8 +1,11 @@
 package dev.palisade.client;
 
+import dev.palisade.client.internal.engine.Call;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A lock that this client holds, and renews until it is closed or lost. It belongs to no thread.
@@ -14,9 +17,11 @@ import java.util.function.Consumer;
 public final class LockHandle implements AutoCloseable {
   private final FenceToken token;
   private final KeptLease lease;
+  private final GrantValues values;
   private final Calls calls;
 
-  LockHandle(FenceToken token, KeptLease lease, Calls calls) {
+  LockHandle(FenceToken token, KeptLease lease, GrantValues values, Calls calls) {
+    this.values = values;
     this.token = token;
     this.lease = lease;
     this.calls = calls;
@@ -29,7 +34,103 @@ public final class LockHandle implements AutoCloseable {
 
   /** The fencing token: higher than those of all earlier holders. */
   public FenceToken token() {
+    values.drop();
     return token;
+  }
+
+  /**
+   * Reads a key under the lock. A value that {@linkplain AcquireOptions#reading(String...) came
+   * with the lock} needs no call, unless this client has written the key since, or you have taken
+   * the {@link #token}. Every other read carries the token.
+   *
+   * @throws FencedException if the store says that the lock has ended
+   */
+  public GetResult read(String key) {
+    return read(Bytes.of(key));
+  }
+
+  /** As {@link #read(String)}. */
+  public GetResult read(Bytes key) {
+    return valueOf(key).orElseGet(() -> calls.await(getOf(key)));
+  }
+
+  /** As {@link #read(String)}, without waiting. */
+  public CompletableFuture<GetResult> readAsync(String key) {
+    return readAsync(Bytes.of(key));
+  }
+
+  /** As {@link #read(String)}, without waiting. */
+  public CompletableFuture<GetResult> readAsync(Bytes key) {
+    return valueOf(key)
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> calls.start(getOf(key)));
+  }
+
+  private Optional<GetResult> valueOf(Bytes key) {
+    return values.of(key).filter(value -> lease.isHeld());
+  }
+
+  private Request<GetResult> getOf(Bytes key) {
+    return KvRequests.get(key, ReadOptions.fencedBy(token));
+  }
+
+  /**
+   * Runs a transaction under the token and releases the lock, in one step of the store. The lock is
+   * released however this ends, also if a condition is false or the store refuses the transaction.
+   *
+   * <p>The next holder may begin before this returns. So {@link #isHeld} is false from the start of
+   * this call, and no listener hears of a loss any more.
+   *
+   * @throws FencedException if the lock had ended; nothing was written
+   * @throws UnknownOutcomeException if the transaction may or may not have run
+   * @throws IllegalStateException if this handle is closed, or has committed before
+   */
+  public TxnResult commit(Txn txn) {
+    calls.requireOtherThread("commit");
+    TxnResult result = calls.await(send(txn, calls::admit), "commit", Call.Kind.MUTATION);
+    close();
+    return result;
+  }
+
+  /**
+   * As {@link #commit}, without waiting, so that a loop can ask for its next lock meanwhile. Join
+   * the future before the next job's work. Cancelling it stops nothing, and {@link #close} waits
+   * for the transaction.
+   */
+  public CompletableFuture<TxnResult> commitAsync(Txn txn) {
+    CompletableFuture<TxnResult> result = new CompletableFuture<>();
+    var unused =
+        send(txn, calls::start)
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  } else if (lease.release().isDone()) {
+                    result.complete(answer);
+                  } else {
+                    var unusedRelease = lease.releaseSoon().thenRun(() -> result.complete(answer));
+                  }
+                });
+    return result;
+  }
+
+  private CompletableFuture<TxnResult> send(
+      Txn txn, Function<Request<TxnResult>, CompletableFuture<TxnResult>> start) {
+    CompletableFuture<Boolean> hasEndedLease = new CompletableFuture<>();
+    Request<TxnResult> request =
+        txn.asLastWrite(token, lease.id(), lease.cluster())
+            .onAnswer(answer -> hasEndedLease.complete(answer.getTxn().getLeaseEnded()));
+    lease.releaseBy(hasEndedLease);
+    CompletableFuture<TxnResult> call = null;
+    try {
+      call = start.apply(request);
+      var unused = call.whenComplete((answer, failure) -> hasEndedLease.complete(false));
+      return call;
+    } finally {
+      if (call == null) {
+        hasEndedLease.complete(false);
+      }
+    }
   }
 
   KeptLease kept() {

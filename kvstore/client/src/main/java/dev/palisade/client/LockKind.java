@@ -2,7 +2,9 @@ package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.kv.FenceState;
+import dev.palisade.proto.kv.KeyRead;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +20,26 @@ interface LockKind {
    * @param waits false if it holds the lock, or has ended
    * @param holder who has the lock
    * @param ahead of an etcd lock: the key that it waits for, as of {@code revision}
+   * @param reads the values that came with the token
    */
   record Place(
-      long ticket, long token, boolean waits, FenceState holder, ByteString ahead, long revision) {
+      long ticket,
+      long token,
+      boolean waits,
+      FenceState holder,
+      ByteString ahead,
+      long revision,
+      List<KeyRead> reads) {
+    Place(
+        long ticket,
+        long token,
+        boolean waits,
+        FenceState holder,
+        ByteString ahead,
+        long revision) {
+      this(ticket, token, waits, holder, ahead, revision, List.of());
+    }
+
     /** The same place, if the key ahead may be gone: the next look reads the queue. */
     Place outdated() {
       return new Place(ticket, token, waits, holder, ByteString.EMPTY, revision);

@@ -1,6 +1,7 @@
 package dev.palisade.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** A native lock: the store keeps its queue, and its leader answers when a wait is over. */
@@ -18,14 +19,13 @@ record LockOfFence(String lock, AcquireOptions options, SpareLeases spares) impl
 
   @Override
   public Request<Place> look(long lease, long cluster, Look look) {
-    return LockRequests.await(
-            lock, look.place().ticket(), look.atMost(), look.timeout(), look.followsJoin())
-        .of(cluster);
+    return LockRequests.await(lock, look, options.readKeys()).of(cluster);
   }
 
   @Override
   public Request<Place> check(long lease, long cluster, Place place) {
-    return look(lease, cluster, new Look(place, false, Duration.ZERO, LockRequests.SPARE));
+    Look now = new Look(place, false, Duration.ZERO, LockRequests.SPARE);
+    return LockRequests.await(lock, now, List.of()).of(cluster);
   }
 
   @Override

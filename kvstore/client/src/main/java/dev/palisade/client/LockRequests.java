@@ -7,6 +7,7 @@ import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.AwaitRequest;
 import dev.palisade.proto.kv.AwaitResponse;
 import dev.palisade.proto.kv.FenceState;
+import dev.palisade.proto.kv.KeyRead;
 import dev.palisade.proto.kv.ListPlacesRequest;
 import dev.palisade.proto.kv.ListPlacesResponse;
 import dev.palisade.proto.kv.ObserveRequest;
@@ -14,6 +15,7 @@ import dev.palisade.proto.kv.ObserveResponse;
 import dev.palisade.proto.kv.ProclaimRequest;
 import dev.palisade.proto.kv.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ final class LockRequests {
             .setLimit(options.limit())
             .setOnlyIfFree(options.waitsNot())
             .setWantsSpareLease(true)
+            .addAllReadKeys(options.readKeys())
             .setGrantTtlMillis(grant == null ? 0 : options.ttl().toMillis())
             .build();
     return new Request<>(
@@ -64,40 +67,52 @@ final class LockRequests {
         result -> {
           AcquireResponse answer = result.getAcquire();
           spares.add(answer.getSpareLease(), result.getCluster());
-          return place(answer.getTicket(), answer.getToken(), true, answer.getState());
+          return place(
+              answer.getTicket(),
+              answer.getToken(),
+              true,
+              answer.getState(),
+              answer.getReadsList());
         });
   }
 
   /**
    * Asks for a place in the queue; the leader answers when it no longer waits.
    *
-   * @param atMost the answer comes after this long in any case
-   * @param timeout the call ends after this long without an answer
+   * @param keys whose values come with the token
    */
-  static Request<LockKind.Place> await(
-      String lock, long ticket, Duration atMost, Duration timeout, boolean followsAcquire) {
+  static Request<LockKind.Place> await(String lock, LockKind.Look look, List<ByteString> keys) {
+    long ticket = look.place().ticket();
     AwaitRequest await =
         AwaitRequest.newBuilder()
             .setLock(lock)
             .setTicket(ticket)
-            .setFollowsAcquire(followsAcquire)
-            .setAtMostMillis((int) atMost.toMillis())
+            .setFollowsAcquire(look.followsJoin())
+            .setAtMostMillis((int) look.atMost().toMillis())
+            .addAllReadKeys(keys)
             .build();
     return new Request<>(
             Result.OutcomeCase.AWAIT,
             Call.Kind.REPEATABLE,
-            Optional.of(timeout),
+            Optional.of(look.timeout()),
             await,
             operation -> operation.setAwait(await),
             result -> {
               AwaitResponse answer = result.getAwait();
-              return place(ticket, answer.getToken(), answer.getPosition() != 0, answer.getState());
+              return place(
+                  ticket,
+                  answer.getToken(),
+                  answer.getPosition() != 0,
+                  answer.getState(),
+                  answer.getReadsList());
             })
-        .withPatience(atMost);
+        .withPatience(look.atMost());
   }
 
-  private static LockKind.Place place(long ticket, long token, boolean exists, FenceState holder) {
-    return new LockKind.Place(ticket, token, exists && token == 0, holder, ByteString.EMPTY, 0);
+  private static LockKind.Place place(
+      long ticket, long token, boolean exists, FenceState holder, List<KeyRead> reads) {
+    return new LockKind.Place(
+        ticket, token, exists && token == 0, holder, ByteString.EMPTY, 0, reads);
   }
 
   /** Returns the revision of the value. */

@@ -29,6 +29,7 @@ final class Request<T> {
   private Duration patience = Duration.ZERO;
   private Duration hedgeAfter = Duration.ZERO;
   private boolean isBlocking;
+  private Consumer<Result> answerListener = result -> {};
   private volatile long cluster = Origins.UNKNOWN;
 
   /**
@@ -91,6 +92,12 @@ final class Request<T> {
     return this;
   }
 
+  /** Gives the answer to this listener first, on the engine's thread. */
+  Request<T> onAnswer(Consumer<Result> listener) {
+    answerListener = listener;
+    return this;
+  }
+
   boolean isBlocking() {
     return isBlocking;
   }
@@ -138,6 +145,7 @@ final class Request<T> {
               + "; use a client of the server's version");
     }
     cluster = result.getCluster();
+    answerListener.accept(result);
     return reader.apply(result);
   }
 

@@ -5,6 +5,8 @@ import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -351,6 +353,17 @@ public final class Txn {
   /** As {@link #commitSteps}, without waiting. */
   public CompletableFuture<BranchResult> commitStepsAsync() {
     return calls.start(request(Function.identity()));
+  }
+
+  /** Runs it under the token of a lock, and ends the lock's lease. */
+  Request<TxnResult> asLastWrite(FenceToken token, long lease, long leaseCluster) {
+    if (request.hasRead()) {
+      throw new IllegalArgumentException(
+          "a transaction that releases a lock cannot run as a read; leave out asRead()");
+    }
+    TxnSettings ofLock = new TxnSettings(List.of(token), Optional.empty(), leaseCluster, List.of());
+    return TxnRequests.of(
+        request.clone().setEndLease(lease).build(), ofLock.and(settings), BranchResult::flattened);
   }
 
   TxnStep asStep() {

@@ -57,7 +57,7 @@ final class TxnRequests {
   /** A transaction whose only step is this one. */
   static TxnRequest.Builder wrap(TxnRequest txn) {
     TxnRequest.Builder outer = txn.toBuilder().clearCompares().clearSuccess().clearFailure();
-    return outer.addSuccess(TxnOperation.newBuilder().setTxn(txn));
+    return outer.addSuccess(TxnOperation.newBuilder().setTxn(txn.toBuilder().clearEndLease()));
   }
 
   private static Call.Kind kindOf(TxnRequest txn) {

@@ -2,6 +2,7 @@ package dev.palisade.client;
 
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Guard;
+import dev.palisade.proto.kv.KeyRead;
 import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -89,17 +90,25 @@ final class WireOrigins {
       case GRANT -> noteToken(request.get().getGrant().getFence(), result.getGrant().getToken());
       case ACQUIRE -> {
         noteToken(request.get().getAcquire().getLock(), result.getAcquire().getToken());
+        note(result.getAcquire().getReadsList());
         if (result.getAcquire().hasGranted()) {
           origins.grantedLease(result.getAcquire().getGranted().getLease());
         }
       }
-      case AWAIT -> noteToken(request.get().getAwait().getLock(), result.getAwait().getToken());
+      case AWAIT -> {
+        noteToken(request.get().getAwait().getLock(), result.getAwait().getToken());
+        note(result.getAwait().getReadsList());
+      }
       case GRANT_LEASE -> origins.grantedLease(result.getGrantLease().getLease());
       case RELEASE -> origins.showed(result.getRelease().getRevision());
       case CHECK -> origins.showed(result.getCheck().getRevision());
       case PROCLAIM -> origins.showed(result.getProclaim().getRevision());
       default -> {}
     }
+  }
+
+  private void note(List<KeyRead> reads) {
+    reads.forEach(read -> note(read.getGet().getRevision(), List.of(read.getGet().getKv())));
   }
 
   private void note(Supplier<Operation> request, TxnResponse answer) {

@@ -136,6 +136,12 @@ final class NaiveKeys {
     return deleted;
   }
 
+  long countAttached(long lease) {
+    return keys.keySet().stream()
+        .filter(key -> get(key, NEWEST) instanceof KeyValue pair && pair.lease() == lease)
+        .count();
+  }
+
   /** Deletes all keys that are attached to this lease; returns how many. */
   long deleteAttached(long lease, long atRevision) {
     long deleted = 0;

@@ -310,6 +310,12 @@ public final class NaiveModel {
       fences.past.refused(refusal, hlc);
     }
     queues.finish(ownership.revisions());
+    if (command instanceof Command.Txn txn
+        && outcome instanceof Outcome.TxnDone done
+        && ownership.endsWith(txn, caller)) {
+      run(id, new Command.RevokeLease(txn.endLease(), List.of()));
+      return done.withLeaseEnded();
+    }
     return outcome;
   }
 

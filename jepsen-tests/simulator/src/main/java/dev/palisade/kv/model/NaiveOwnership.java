@@ -2,12 +2,14 @@ package dev.palisade.kv.model;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import dev.palisade.kv.state.command.Outcome.Invalid;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.lease.LeaseView;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,6 +171,17 @@ final class NaiveOwnership {
       }
       throw refused;
     }
+  }
+
+  /** Whether the lease of this transaction, which has just run, ends with it. */
+  boolean endsWith(Command.Txn txn, String caller) {
+    if (!leases.containsKey(txn.endLease()) || !caller.equals(owners.get(txn.endLease()))) {
+      return false;
+    }
+    boolean deletesRange =
+        txn.root()
+            .has(step -> step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range()));
+    return keys.countAttached(txn.endLease()) <= (deletesRange ? 0 : 1_000);
   }
 
   /** The id that the store has picked last. */

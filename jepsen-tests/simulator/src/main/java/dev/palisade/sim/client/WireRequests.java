@@ -55,10 +55,11 @@ final class WireRequests {
                   .setRangeEnd(end(delete.range()))
                   .addAllGuards(guards(delete.guards()))
                   .setReturnPrevious(delete.returnPrevious()));
-      case Command.Txn(var root, var guards, var dialect) ->
+      case Command.Txn(var root, var guards, var dialect, var endLease) ->
           operation.setTxn(
               WireWholeRequests.txn(root)
                   .setWhole(dialect == Dialect.WHOLE)
+                  .setEndLease(endLease)
                   .addAllGuards(guards(guards)));
       case Command.ProtectByLock(var prefix, var lock) when lock.requiresRevision() ->
           operation.setProtect(

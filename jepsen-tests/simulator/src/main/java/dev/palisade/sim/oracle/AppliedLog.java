@@ -247,12 +247,9 @@ public final class AppliedLog {
     List<Long> leases = mayEnd(request.command()).filter(outcomes::hasLease).toList();
     outcomes.compare(entry, request, outcome);
     revisionBefore = Math.max(revisionBefore, outcomes.lastGap());
-    if (!leases.isEmpty()) {
-      List<Long> ended = leases.stream().filter(lease -> !outcomes.hasLease(lease)).toList();
-      changes.leasesEnded(revisionBefore + 1, entry.hlc(), ended);
-      if (isExpiry) {
-        holders.expired(ended);
-      }
+    List<Long> ended = leases.stream().filter(lease -> !outcomes.hasLease(lease)).toList();
+    if (isExpiry && !leases.isEmpty()) {
+      holders.expired(ended);
     }
     timeline.applied(entry, outcomes.revision());
     tokenEnds.applied(outcomes::fence, outcomes.revision());
@@ -261,6 +258,8 @@ public final class AppliedLog {
       tookEffect(index, request.command(), outcome);
       changes.applied(revisionBefore + 1, request.command(), outcome);
     }
+    long endRevision = revisionBefore + (changes.at(revisionBefore + 1) == null ? 1 : 2);
+    changes.leasesEnded(endRevision, entry.hlc(), ended);
     entries.add(new Applied(applied.id, applied.payloadHash, applied.outcomeHash, request, node));
   }
 
@@ -269,6 +268,7 @@ public final class AppliedLog {
     return switch (command) {
       case Command.ExpireLeases(_, var expiring) -> expiring.stream().map(Command.Expiring::lease);
       case Command.RevokeLease(var lease, _) -> Stream.of(lease);
+      case Command.Txn txn -> Stream.of(txn.endLease());
       case Command.RevokeLeases(var leases) -> leases.stream().distinct();
       default -> Stream.empty();
     };

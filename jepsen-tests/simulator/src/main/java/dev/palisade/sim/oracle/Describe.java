@@ -31,7 +31,7 @@ public final class Describe {
               + of(guards)
               + (lease == 0 ? "" : " for lease " + lease);
       case Command.Delete(var range, var guards, _) -> "delete " + text(range.from()) + of(guards);
-      case Command.Txn(var root, var guards, _) -> of(root) + of(guards);
+      case Command.Txn(var root, var guards, _, _) -> of(root) + of(guards);
       case Command.ProtectByLock(var prefix, var lock) ->
           "protect " + text(prefix) + " by the keys of " + text(lock.key());
       case Command.Compact(var revision) -> "compact at " + revision;
@@ -85,7 +85,7 @@ public final class Describe {
       case Outcome.PutDone(var revision, _, _) -> "revision " + revision;
       case Outcome.DeleteDone(var revision, _, var deleted, _) ->
           "revision " + revision + ", " + deleted + " deleted";
-      case Outcome.TxnDone(var root, _, _) ->
+      case Outcome.TxnDone(var root, _, _, _) ->
           "revision " + root.revision() + (root.succeeded() ? ", succeeded" : ", compare failed");
       case Outcome.NotHolder(_, var prefix, var lock) ->
           "unguarded: " + text(prefix) + " is protected by the keys of " + text(lock.key());

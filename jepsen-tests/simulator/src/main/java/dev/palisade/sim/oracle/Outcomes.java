@@ -101,8 +101,8 @@ final class Outcomes {
       case Outcome.PutDone(var revision, var hlc, _) -> new Outcome.PutDone(revision, hlc, null);
       case Outcome.DeleteDone(var revision, var hlc, var deleted, _) ->
           new Outcome.DeleteDone(revision, hlc, deleted, List.of());
-      case Outcome.TxnDone(var root, var hlc, var dialect) ->
-          new Outcome.TxnDone((StepResult.Chosen) root.outline(), hlc, dialect);
+      case Outcome.TxnDone(var root, var hlc, var dialect, var leaseEnded) ->
+          new Outcome.TxnDone((StepResult.Chosen) root.outline(), hlc, dialect, leaseEnded);
       default -> outcome;
     };
   }

@@ -241,8 +241,10 @@ public final class OwnershipOracle {
       switch (command) {
         case Command.Put put -> write(put.key(), carry(put.guards()));
         case Command.Delete delete -> writes.add(new Write(delete.range(), carry(delete.guards())));
-        case Command.Txn txn ->
-            add(txn.root(), ((Outcome.TxnDone) outcome).root(), carry(txn.guards()));
+        case Command.Txn txn -> {
+          add(txn.root(), ((Outcome.TxnDone) outcome).root(), carry(txn.guards()));
+          endsLeases = txn.endLease() != 0;
+        }
         case Command.Grant grant -> {
           if (!grant.force()) {
             plainGrants.add(grant.fence());

@@ -18,6 +18,7 @@ import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.forward.Forwarding;
 import dev.palisade.kv.edge.forward.PeerSpace;
 import dev.palisade.kv.edge.lease.Leases;
+import dev.palisade.kv.edge.lock.GrantReads;
 import dev.palisade.kv.edge.lock.LeaseAndLockRounds;
 import dev.palisade.kv.edge.lock.LockWaiters;
 import dev.palisade.kv.edge.node.ClientTurns;
@@ -125,7 +126,11 @@ public final class Edge {
     // The subjects.
     SessionExpiry sessions = new SessionExpiry();
     Leases leases = new Leases(reads, replica, state, leadership);
-    lockWaiters = new LockWaiters(settings.waiting().operations(), settings.waiting().bytes());
+    lockWaiters =
+        new LockWaiters(
+            settings.waiting().operations(),
+            settings.waiting().bytes(),
+            new GrantReads(state, ports.reader()));
     RefusedReads refusedReads = new RefusedReads(leadership);
     Lookups lookups =
         new Lookups(

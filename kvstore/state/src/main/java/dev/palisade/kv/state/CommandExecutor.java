@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * <p>E1: the revision rises by one with a command that changes a key, a fence or a protection, and
  * with no other; and by one more for each lock that the command passes on, and each further change
  * of a fence in a transaction. If a guard raises the mark of an external fence, that has no
- * revision of its own.
+ * revision of its own. The lease of a transaction ends as if the next command had revoked it.
  */
 final class CommandExecutor {
   private final AppliedPosition position;
@@ -226,6 +226,13 @@ final class CommandExecutor {
         before + made,
         before);
     etcdTurns.finish();
+    if (command instanceof Command.Txn txn
+        && txn.endLease() != 0
+        && outcome instanceof Outcome.TxnDone done) {
+      beginRevision();
+      outcome = leaseCommands.endAfter(txn, caller.owner(), batch) ? done.withLeaseEnded() : done;
+      etcdTurns.finish();
+    }
     return outcome instanceof Outcome.NoRoom(var message) && !membership.rules().answersNoRoom()
         ? new Outcome.Invalid(message)
         : outcome;
@@ -263,10 +270,7 @@ final class CommandExecutor {
     budget = answer;
     entry = at;
     hlc = entryHlc;
-    keyspace.begin(position.revision + 1, hlc);
-    revisions.begin(hlc);
-    fences.begin(position.revision, hlc);
-    lockCommands.begin();
+    beginRevision();
     return switch (command) {
       case Command.Write write -> write(write);
       case Command.Compact(var revision) -> compact(revision);
@@ -296,6 +300,13 @@ final class CommandExecutor {
           change(change.change(), () -> access.run(change, caller, newId(), batch));
       case Command.QuotaCommand quota -> quotaCommands.run(quota);
     };
+  }
+
+  private void beginRevision() {
+    keyspace.begin(position.revision + 1, hlc);
+    revisions.begin(hlc);
+    fences.begin(position.revision, hlc);
+    lockCommands.begin();
   }
 
   private Outcome free(Command.Freeing command) {

@@ -29,6 +29,7 @@ import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Sweep;
+import dev.palisade.kv.state.keys.Version;
 import dev.palisade.kv.state.lease.ForeignLeases;
 import dev.palisade.kv.state.lease.LeasesAhead;
 import dev.palisade.kv.state.lock.Ownership;
@@ -491,6 +492,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return query instanceof Query.Txn(var root)
         ? StateView.of(store, epochs, log.recent(), counts, executor.liveTokens().copyFor(root))
         : view();
+  }
+
+  /** The length of the newest value; 0 if the key does not exist. Called by the applying thread. */
+  public int valueBytesOf(byte[] key) {
+    return keyspace.find(key) instanceof Version version ? version.valueBytes() : 0;
   }
 
   /** Reads the state after the last batch. Called by the applying thread, between batches. */

@@ -2,9 +2,11 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Shares;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.Revisions;
@@ -266,10 +268,40 @@ final class LeaseCommands {
     return new Outcome.LeasesRevoked(count);
   }
 
-  /** Ends leases; returns the newest revision before their locks are passed on. Keeps E2. */
+  /**
+   * Ends the lease of a transaction that has just run; returns false if it needs a revoke. The
+   * store lacks the changes of the transaction, so this cannot read the keys of the lease in
+   * pieces.
+   */
+  boolean endAfter(Command.Txn txn, String owner, Batch batch) {
+    Lease lease = leases.find(txn.endLease());
+    if (lease == null || !lease.owner.equals(owner)) {
+      return false;
+    }
+    if (lease.keys > 0) {
+      if (lease.keys > Limits.KEYS_OF_ENDED_LEASE || txn.root().has(LeaseCommands::deletesRange)) {
+        return false;
+      }
+      keyspace.deleteNewestKeysOf(lease);
+    }
+    lease.isEnding = true;
+    finishEnd(List.of(lease), batch);
+    return true;
+  }
+
+  private static boolean deletesRange(Step step) {
+    return step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range());
+  }
+
+  /** Ends leases; returns the newest revision before their locks are passed on. */
   private long end(List<Lease> ended, Batch batch) {
     ended.forEach(lease -> lease.isEnding = true);
     ended.forEach(lease -> keyspace.deleteKeysOf(lease, leased));
+    return finishEnd(ended, batch);
+  }
+
+  /** The current command has deleted the keys of these leases. Keeps E2. */
+  private long finishEnd(List<Lease> ended, Batch batch) {
     boolean changes = keyspace.hasChanges();
     if (changes) {
       revisions.nextWithKeys();

@@ -133,6 +133,9 @@ public final class ModelRun {
     if (level >= FeatureLevel.SAFE_DEFAULTS - 1 && random.nextInt(3) == 0) {
       request = new Request(request.once(), requests.contest()).by(request.caller());
     }
+    if (level >= FeatureLevel.SAFE_DEFAULTS - 1 && random.nextInt(4) == 0) {
+      request = requests.endingLease(request);
+    }
     Entry entry =
         new Entry(id, EntryKind.COMMAND, clock, RequestCodec.encode(request).asReadOnlyBuffer());
     append(entry, request, Descriptions.of(model.apply(id, clock, request)));

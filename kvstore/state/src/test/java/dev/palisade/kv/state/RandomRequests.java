@@ -60,6 +60,22 @@ public final class RandomRequests {
     return random.nextInt(4) == 0 ? request : request.by(new Caller.Known(principal(), 1));
   }
 
+  /** A transaction also ends a lease, often one to which it attaches a key. */
+  Request endingLease(Request request) {
+    if (!(request.command() instanceof Command.Txn(var root, var guards, var dialect, _))) {
+      return request;
+    }
+    long lease =
+        root.allSteps().stream()
+            .map(step -> step instanceof Step.Put put ? put.lease() : null)
+            .filter(attached -> attached != null && attached != 0 && random.nextBoolean())
+            .findFirst()
+            .orElseGet(this::lease);
+    Dialect newer = dialect == Dialect.FLAT ? Dialect.PAGED : dialect;
+    return new Request(request.once(), new Command.Txn(root, guards, newer, lease))
+        .by(request.caller());
+  }
+
   private String principal() {
     return random.nextInt(5) == 0 ? "q" : "p";
   }

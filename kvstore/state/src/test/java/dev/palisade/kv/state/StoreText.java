@@ -24,7 +24,7 @@ final class StoreText {
       case Outcome.DeleteDone(var revision, _, var deleted, var previous) ->
           (deleted == 0 ? "nothing deleted" : "revision " + revision + ", " + deleted + " deleted")
               + (previous.isEmpty() ? "" : ": " + pairs(previous));
-      case Outcome.TxnDone(StepResult.Chosen(var succeeded, var results, var revision), _, _) ->
+      case Outcome.TxnDone(StepResult.Chosen(var succeeded, var results, var revision), _, _, _) ->
           (succeeded ? "conditions held" : "conditions failed")
               + ", revision "
               + revision

@@ -58,6 +58,7 @@ record OwnLog(Source source) {
     return command instanceof Command.Txn txn
         && txn.root().failure().isEmpty()
         && txn.guards().isEmpty()
+        && txn.endLease() == 0
         && txn.root().allTokens().isEmpty()
         && txn.root().conditions().stream().anyMatch(OwnLog::neverHolds);
   }

@@ -42,7 +42,9 @@ public record AuditedOperation(
     int others =
         operation.hasTxn()
             ? othersIn(operation.getTxn())
-            : Math.max(0, operation.getRevokeLease().getLeasesCount() - 1);
+            : Math.max(0, operation.getRevokeLease().getLeasesCount() - 1)
+                + operation.getAcquire().getReadKeysCount()
+                + operation.getAwait().getReadKeysCount();
     return new AuditedOperation(kindOf(operation), operation.getRequestCase(), subject, others);
   }
 

@@ -262,7 +262,10 @@ public final class IdentityCheck {
         comparesOf(txn)
             .filter(each -> each.getTarget() == Compare.Target.LEASE)
             .map(Compare::getNumber);
-    return Stream.concat(attached, compared).filter(lease -> lease != 0).findFirst().orElse(0L);
+    return Stream.concat(attached, compared)
+        .filter(lease -> lease != 0)
+        .findFirst()
+        .orElse(txn.getEndLease());
   }
 
   private static Stream<Compare> comparesOf(TxnRequest txn) {

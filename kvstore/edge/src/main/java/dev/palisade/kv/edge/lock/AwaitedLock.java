@@ -14,10 +14,13 @@ import dev.palisade.proto.kv.Result;
 /** Waits until a place in the queue holds its lock, or has ended. */
 public final class AwaitedLock extends LockWaiter {
   private final AwaitRequest request;
+  private final GrantReads values;
 
   public AwaitedLock(Operation operation, Arrival arrival, Reads reads, LockWaiters waiters) {
     super(operation, operation.getAwait().getAtMostMillis(), arrival, reads, waiters);
     request = operation.getAwait();
+    GrantReads.check(request.getReadKeysList());
+    values = waiters.reads();
   }
 
   @Override
@@ -53,6 +56,9 @@ public final class AwaitedLock extends LockWaiter {
     Place place = state.place(lock(), ticket());
     if (place != null) {
       response.setToken(place.token()).setPosition(state.positionOf(lock(), ticket()));
+    }
+    if (request.getReadKeysCount() > 0 && hasRoom(false)) {
+      response.addAllReads(values.read(lock(), ticket(), request.getReadKeysList(), proof()));
     }
     FenceState fence = state.obstacleOf(lock());
     if (fence != null) {

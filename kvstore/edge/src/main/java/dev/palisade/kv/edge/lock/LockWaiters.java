@@ -31,6 +31,7 @@ public final class LockWaiters implements LockWatcher {
   private static final long RETRY_MILLIS = 1_000;
 
   private final Admission room;
+  private final GrantReads reads;
   private final TreeSet<LockWaiter> byTime = new TreeSet<>(BY_TIME);
   private final TreeMap<Long, List<LockWaiter>> byTicket = new TreeMap<>();
   private final TreeMap<String, List<LockWaiter>> byLock = new TreeMap<>();
@@ -58,8 +59,14 @@ public final class LockWaiters implements LockWatcher {
   private volatile WeakReference<@Nullable KvStateMachine> watched = new WeakReference<>(null);
 
   /** Lets this many calls wait at once, with requests of this size together. */
-  public LockWaiters(long mostCalls, long mostBytes) {
+  public LockWaiters(long mostCalls, long mostBytes, GrantReads reads) {
     room = new Admission(mostCalls, mostBytes, Connection::waitingUse);
+    this.reads = reads;
+  }
+
+  /** Reads the values that come with a lock. */
+  public GrantReads reads() {
+    return reads;
   }
 
   /** Limits the waiting calls. Any thread. */

@@ -24,6 +24,12 @@ public interface RangeReader {
     run(connection, view, step);
   }
 
+  /** Reads a few keys here; returns false instead while such reads wait for the disk. */
+  default boolean tryGet(Runnable here) {
+    here.run();
+    return true;
+  }
+
   /** Reads one key: here, or on another thread and a view while such reads wait for the disk. */
   default void runGet(Runnable here, Supplier<StateView> view, LongRead aside) {
     here.run();

@@ -57,8 +57,8 @@ public final class WireOutcomes {
           result.setPut(put(previous).setRevision(revision).setHlc(hlc));
       case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) ->
           result.setDelete(delete(deleted, previous).setRevision(revision).setHlc(hlc));
-      case Outcome.TxnDone(var root, var hlc, var dialect) ->
-          result.setTxn(WireTxns.response(root, dialect, hlc, false));
+      case Outcome.TxnDone(var root, var hlc, var dialect, var leaseEnded) ->
+          result.setTxn(WireTxns.response(root, dialect, hlc, false).setLeaseEnded(leaseEnded));
       case Outcome.Compacted(var revision) ->
           result.setCompact(CompactResponse.newBuilder().setCompactedRevision(revision));
       case Outcome.Granted(var token, var hlc, var previous) -> {

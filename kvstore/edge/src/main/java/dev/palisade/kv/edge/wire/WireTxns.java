@@ -120,7 +120,8 @@ public final class WireTxns {
 
   static Command command(TxnRequest txn) {
     Dialect dialect = txn.getWhole() ? Dialect.WHOLE : Dialect.PAGED;
-    return new Command.Txn(root(txn), WireCommands.guards(txn.getGuardsList()), dialect);
+    return new Command.Txn(
+        root(txn), WireCommands.guards(txn.getGuardsList()), dialect, txn.getEndLease());
   }
 
   /** Nodes that do not know these fields would ignore them. */
@@ -154,6 +155,10 @@ public final class WireTxns {
     if (depth > 1 && txn.getGuardsCount() > 0) {
       throw new IllegalArgumentException(
           "a nested transaction cannot have guards; give them to the outermost, or compare the token");
+    }
+    if (txn.getEndLease() != 0 && (depth > 1 || txn.hasRead())) {
+      throw new IllegalArgumentException(
+          "a nested transaction or a read cannot end a lease; set end_lease on an outermost write");
     }
     List<Condition> conditions = new ArrayList<>(txn.getComparesCount());
     txn.getComparesList().forEach(compare -> conditions.add(condition(compare)));

@@ -9,6 +9,7 @@ import dev.palisade.kv.edge.wire.WireOutcomes;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.proto.forward.ForwardedCall;
+import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -27,6 +28,10 @@ final class ForwardedMutation extends ForwardedOperation {
 
   private final Mutations mutations;
   private final long readBytes;
+
+  /** Has no keys unless this asks for a lock, and for values with it. */
+  private final AcquireRequest acquire;
+
   private final int inlineBytes;
   private final Request.@Nullable Once once;
 
@@ -46,6 +51,7 @@ final class ForwardedMutation extends ForwardedOperation {
     super(operation, plan.countedBytes(), arrival, calls, forwarder);
     this.mutations = mutations;
     readBytes = plan.readBytes();
+    acquire = operation.getAcquire();
     inlineBytes = plan.request().room().inlineBytes();
     once = plan.request().once();
     compactedBefore = operation.hasCompact() ? mutations.compactedRevision() : NO_COMPACTION;
@@ -150,6 +156,9 @@ final class ForwardedMutation extends ForwardedOperation {
         Result.Builder result = Result.newBuilder();
         WireOutcomes.write(outcome, result);
         mutations.attachPairs(outcome, inPieces());
+        if (acquire.getReadKeysCount() > 0 && hasRoom(false)) {
+          mutations.addReads(acquire, proof(), result);
+        }
         if (result.hasError() && mutations.hidesAnswer(result.getError(), once)) {
           result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
         }

@@ -12,6 +12,7 @@ import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -41,6 +42,9 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
 
   private final Mutations mutations;
   private final long readBytes;
+
+  /** Has no keys unless this asks for a lock, and for values with it. */
+  private final AcquireRequest acquire;
 
   /** Null unless it is a compaction that names how many revisions stay. */
   private final @Nullable Keeping keeping;
@@ -74,6 +78,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     super(operation, plan.countedBytes(), arrival, calls);
     this.mutations = mutations;
     readBytes = plan.readBytes();
+    acquire = operation.getAcquire();
     long keep = operation.getCompact().getKeep();
     keeping = keep == 0 ? null : new Keeping(plan.request(), keep);
     once = plan.request().once();
@@ -197,6 +202,9 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
       Result.Builder result = Result.newBuilder();
       WireOutcomes.write(outcome, result);
       mutations.attachPairs(outcome, inPieces());
+      if (acquire.getReadKeysCount() > 0 && ofFollower == null && hasRoom(false)) {
+        mutations.addReads(acquire, proof(), result);
+      }
       acknowledge(result);
     }
   }

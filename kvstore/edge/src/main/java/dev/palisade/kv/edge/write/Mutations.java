@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.write;
 
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.call.Reply;
@@ -10,7 +11,9 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.keys.PairSource;
+import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.Origin;
 import dev.palisade.raft.replica.AwaitedEntry;
 import dev.palisade.raft.replica.Replica;
@@ -88,6 +91,19 @@ public final class Mutations {
         outcome instanceof Outcome.Compacted ? null : state.get().leftOutOf(outcome);
     if (sources != null && caller != null) {
       caller.attach(state.get().view(), sources);
+    }
+  }
+
+  /** Adds the values that come with a lock to the answer. Only for the applying thread. */
+  void addReads(AcquireRequest acquire, Proof proof, Result.Builder result) {
+    if (result.hasAcquire()) {
+      long ticket = result.getAcquire().getTicket();
+      result
+          .getAcquireBuilder()
+          .addAllReads(
+              lockWaiters
+                  .reads()
+                  .read(acquire.getLock(), ticket, acquire.getReadKeysList(), proof));
     }
   }
 

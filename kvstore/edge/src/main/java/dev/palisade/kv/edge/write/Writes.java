@@ -10,6 +10,7 @@ import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.InFlight;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.forward.Forwarder;
+import dev.palisade.kv.edge.lock.GrantReads;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.session.SessionExpiry;
 import dev.palisade.kv.edge.wire.WireErrors;
@@ -71,6 +72,7 @@ public final class Writes {
 
   /** Admits or refuses an operation that changes the state. */
   public void take(Operation operation, Request decoded, Arrival arrival) {
+    GrantReads.check(operation.getAcquire());
     Policy policy = state.get().policy();
     Request request =
         policy.knowsPrincipals()
@@ -88,7 +90,7 @@ public final class Writes {
     if (leadership.isHere()) {
       lead(
           operation,
-          state.get().rules().protectsHeldLocks() ? request : withoutForce(request),
+          state.get().rules().protectsHeldLocks() ? request : forOlderMembers(request),
           arrival);
     } else if (calls.routing().mayForward(arrival.reply())) {
       forward(operation, request, arrival);
@@ -97,15 +99,20 @@ public final class Writes {
     }
   }
 
-  /** Until the last member is upgraded, every grant takes a lock, and no entry can say so. */
-  private static Request withoutForce(Request request) {
-    if (request.command()
-            instanceof Command.Grant(var fence, var holder, var onlyIfFree, var parent, var force)
-        && force) {
-      Command plain = new Command.Grant(fence, holder, onlyIfFree, parent);
-      return new Request(request.once(), plain, request.answer(), request.caller());
-    }
-    return request;
+  /**
+   * Until the last member is upgraded, every grant takes a lock, and no transaction ends a lease.
+   * Its answer says so, and the client revokes the lease.
+   */
+  private static Request forOlderMembers(Request request) {
+    Command older =
+        switch (request.command()) {
+          case Command.Grant(var fence, var holder, var onlyIfFree, var parent, _) ->
+              new Command.Grant(fence, holder, onlyIfFree, parent);
+          case Command.Txn(var root, var guards, var dialect, _) ->
+              new Command.Txn(root, guards, dialect);
+          case Command other -> other;
+        };
+    return new Request(request.once(), older, request.answer(), request.caller());
   }
 
   private void forward(Operation operation, Request request, Arrival arrival) {

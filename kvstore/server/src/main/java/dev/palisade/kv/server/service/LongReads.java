@@ -110,16 +110,23 @@ public final class LongReads implements RangeReader {
   /** If the next reader has no room, the applier waits for the disk after all. */
   @Override
   public void runGet(Runnable here, Supplier<StateView> view, LongRead aside) {
-    long began = clockOfGets.getAsLong();
-    if (diskWaits.areLong(began)) {
+    if (!tryGet(here)) {
       nextKeyReader = (nextKeyReader + 1) % KEY_READERS;
       if (!offer(keyReaders.get(nextKeyReader), view.get(), aside)) {
         here.run();
       }
-    } else {
-      here.run();
-      diskWaits.observe(began, clockOfGets.getAsLong());
     }
+  }
+
+  @Override
+  public boolean tryGet(Runnable here) {
+    long began = clockOfGets.getAsLong();
+    if (diskWaits.areLong(began)) {
+      return false;
+    }
+    here.run();
+    diskWaits.observe(began, clockOfGets.getAsLong());
+    return true;
   }
 
   /** Runs a search for an operator. The caller limits their number and their work. */

@@ -64,6 +64,7 @@ public final class OutcomeCodec {
   private static final int SPARE_ACQUIRED = 81;
   private static final int LOCKED_NATIVELY = 95;
   private static final int LEASES_REVOKED = 96;
+  private static final int TXN_DONE_AND_LEASE_ENDED = 97;
 
   private OutcomeCodec() {}
 
@@ -107,8 +108,13 @@ public final class OutcomeCodec {
         writer.number8(FLAT_TXN_DONE);
         FlatTxnCodec.write(writer, done);
       }
-      case Outcome.TxnDone(var root, var hlc, var dialect) -> {
-        writer.number8(dialect == Dialect.WHOLE ? WHOLE_TXN_DONE : PAGED_TXN_DONE);
+      case Outcome.TxnDone(var root, var hlc, var dialect, var leaseEnded) -> {
+        if (leaseEnded) {
+          writer.number8(TXN_DONE_AND_LEASE_ENDED);
+          writer.bool(dialect == Dialect.WHOLE);
+        } else {
+          writer.number8(dialect == Dialect.WHOLE ? WHOLE_TXN_DONE : PAGED_TXN_DONE);
+        }
         StepResultCodec.write(writer, root);
         writer.number64(hlc);
       }
@@ -210,6 +216,10 @@ public final class OutcomeCodec {
           new Outcome.TxnDone(StepResultCodec.read(reader), reader.number64(), Dialect.WHOLE);
       case PAGED_TXN_DONE ->
           new Outcome.TxnDone(StepResultCodec.read(reader), reader.number64(), Dialect.PAGED);
+      case TXN_DONE_AND_LEASE_ENDED -> {
+        Dialect dialect = reader.bool() ? Dialect.WHOLE : Dialect.PAGED;
+        yield new Outcome.TxnDone(StepResultCodec.read(reader), reader.number64(), dialect, true);
+      }
       case COMPACTED -> new Outcome.Compacted(reader.varint());
       case GRANTED ->
           new Outcome.Granted(

@@ -79,6 +79,7 @@ public final class RequestCodec {
   private static final int FORCED_GRANT = 90;
   private static final int REPLACE_PROTECTION = 91;
   private static final int REVOKE_LEASES = 92;
+  private static final int TXN_THAT_ENDS_LEASE = 93;
 
   private RequestCodec() {}
 
@@ -222,6 +223,10 @@ public final class RequestCodec {
     if (txn.dialect() == Dialect.FLAT) {
       writer.number8(FLAT_TXN);
       FlatTxnCodec.write(writer, txn.root());
+    } else if (txn.endLease() != 0) {
+      writeNumber(writer, TXN_THAT_ENDS_LEASE, txn.endLease());
+      writer.bool(txn.dialect() == Dialect.WHOLE);
+      StepCodec.write(writer, txn.root());
     } else {
       writer.number8(txn.dialect() == Dialect.WHOLE ? WHOLE_TXN : PAGED_TXN);
       StepCodec.write(writer, txn.root());
@@ -233,6 +238,13 @@ public final class RequestCodec {
     Step.Choice root =
         dialect == Dialect.FLAT ? FlatTxnCodec.read(reader) : StepCodec.read(reader, mostParts);
     return new Command.Txn(root, FieldCodec.readGuards(reader), dialect);
+  }
+
+  private static Command readTxnThatEndsLease(PayloadReader reader, int mostParts) {
+    long lease = FieldCodec.readLease(reader);
+    Dialect dialect = reader.bool() ? Dialect.WHOLE : Dialect.PAGED;
+    return new Command.Txn(
+        StepCodec.read(reader, mostParts), FieldCodec.readGuards(reader), dialect, lease);
   }
 
   private static void write(PayloadWriter writer, Command.Grant grant) {
@@ -323,6 +335,7 @@ public final class RequestCodec {
       case FLAT_TXN -> readTxn(reader, Dialect.FLAT, mostParts);
       case WHOLE_TXN -> readTxn(reader, Dialect.WHOLE, mostParts);
       case PAGED_TXN -> readTxn(reader, Dialect.PAGED, mostParts);
+      case TXN_THAT_ENDS_LEASE -> readTxnThatEndsLease(reader, mostParts);
       case COMPACT -> new Command.Compact(reader.varint());
       case GRANT -> new Command.Grant(reader.text(), reader.text(), reader.bool());
       case GRANT_CHILD ->

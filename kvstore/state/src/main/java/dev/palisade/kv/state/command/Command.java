@@ -27,7 +27,8 @@ public sealed interface Command {
   /** The feature level from which the log may contain it. */
   default int featureLevel() {
     return switch (this) {
-      case Txn(var root, _, var dialect) ->
+      case Txn txn when txn.endLease != 0 -> FeatureLevel.SAFE_DEFAULTS;
+      case Txn(var root, _, var dialect, _) ->
           root.allFences().isEmpty() ? dialect.featureLevel : FeatureLevel.ONE_TRANSACTION;
       case RevokeLease(_, var guards) when !guards.isEmpty() -> FeatureLevel.ONE_TRANSACTION;
       case ProtectByLock(_, var lock) when lock.requiresRevision() -> FeatureLevel.REVISION_PROOFS;
@@ -85,8 +86,19 @@ public sealed interface Command {
     }
   }
 
-  /** Runs a tree of steps, all or none; see {@link Step}. */
-  record Txn(Step.Choice root, List<Guard> guards, Dialect dialect) implements Write {}
+  /**
+   * Runs a tree of steps, all or none; see {@link Step}.
+   *
+   * @param endLease a lease of the caller that ends after the steps, unless they are refused or the
+   *     lease has many keys; 0 for none
+   */
+  record Txn(Step.Choice root, List<Guard> guards, Dialect dialect, long endLease)
+      implements Write {
+    /** One that ends no lease. */
+    public Txn(Step.Choice root, List<Guard> guards, Dialect dialect) {
+      this(root, guards, dialect, 0);
+    }
+  }
 
   /** Drops versions that no read at or after {@code revision} can see. */
   record Compact(long revision) implements Command {}

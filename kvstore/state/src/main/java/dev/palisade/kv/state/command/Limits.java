@@ -102,6 +102,9 @@ public final class Limits {
   /** For {@link Command.GrantLeaseAs}: 285 years, whose nanoseconds still fit a long. */
   public static final long LONGEST_LEASE_MILLIS = 9_000_000_000_000L;
 
+  /** A transaction does not end a lease with more keys. */
+  public static final int KEYS_OF_ENDED_LEASE = 1_000;
+
   /** Leases that one command may renew, checkpoint, revoke or expire. */
   public static final int LEASES_AT_ONCE = 1_024;
 

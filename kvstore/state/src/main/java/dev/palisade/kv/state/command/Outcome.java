@@ -13,7 +13,17 @@ public sealed interface Outcome {
   record DeleteDone(long revision, long hlc, long deleted, List<KeyValue> previous)
       implements Outcome {}
 
-  record TxnDone(StepResult.Chosen root, long hlc, Dialect dialect) implements Outcome {}
+  record TxnDone(StepResult.Chosen root, long hlc, Dialect dialect, boolean leaseEnded)
+      implements Outcome {
+    public TxnDone(StepResult.Chosen root, long hlc, Dialect dialect) {
+      this(root, hlc, dialect, false);
+    }
+
+    /** The same, after the transaction has ended its lease. */
+    public TxnDone withLeaseEnded() {
+      return new TxnDone(root, hlc, dialect, true);
+    }
+  }
 
   record Compacted(long compactedRevision) implements Outcome {}
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -287,6 +288,23 @@ public final class Keyspace {
     } else {
       versions.get().drain(this::delete);
     }
+  }
+
+  /**
+   * Deletes the few keys of a lease, also those that the current batch has attached. The batch must
+   * have no wide deletion.
+   */
+  public void deleteNewestKeysOf(Lease lease) {
+    TreeMap<byte[], Version> attached = new TreeMap<>(Arrays::compareUnsigned);
+    Consumer<byte[]> offer =
+        key -> {
+          if (find(key) instanceof Version version && version.lease() == lease.id) {
+            attached.put(key, version);
+          }
+        };
+    LeasedKeys.after(store, lease.id, new byte[0]).forEachRemaining(offer);
+    pending.keySet().forEach(offer);
+    attached.values().forEach(this::delete);
   }
 
   private void addWide(

@@ -36,6 +36,7 @@ public final class LeasesAhead {
   public void add(Command command, long index) {
     switch (command) {
       case Command.LeaseCommand ofLease -> addOfLease(ofLease, index);
+      case Command.Txn txn when txn.endLease() != 0 -> shortened.put(txn.endLease(), index);
       case Command.EndHoldings(var principal) -> owners.put(principal, index);
       case Command.AccessCommand change -> addOfAccess(change, index);
       case Command.ChangeAccessIf(_, var change, _) -> addOfAccess(change, index);
