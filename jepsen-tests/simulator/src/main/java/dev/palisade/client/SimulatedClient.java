@@ -9,6 +9,7 @@ import java.time.Duration;
  * package, so that the published jar needs no public type for it.
  */
 public final class SimulatedClient {
+  private final Calls calls;
   private final Ownership ownership;
 
   /**
@@ -18,9 +19,10 @@ public final class SimulatedClient {
    */
   public SimulatedClient(
       EngineThread calls, EngineThread renewals, Platform platform, Duration timeout) {
+    this.calls = Calls.unlimited(calls, timeout, CallbackWatch.NONE);
     ownership =
         new Ownership(
-            Calls.unlimited(calls, timeout, CallbackWatch.NONE),
+            this.calls,
             () -> renewals,
             platform,
             // Without watches, the waiter of an etcd lock asks again after a pause.
@@ -28,6 +30,10 @@ public final class SimulatedClient {
                 platform.after(
                     Math.min(atMost.toMillis(), WatchedDeletions.POLL_MILLIS),
                     () -> then.accept(false)));
+  }
+
+  public Txn txn() {
+    return new Txn(calls);
   }
 
   public Leases leases() {

@@ -27,18 +27,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A client whose reply is lost retries. The field {@code lost} of an answer counts the replies
  * lost since the client's last operation.
  */
-public record CounterWorkload() implements Workload {
+public record CounterWorkload(String name, String explanation) implements Workload {
+  /** Each add is one put. */
+  public static final CounterWorkload PLAIN =
+      new CounterWorkload(
+          "counter",
+          "Increments are retried when their replies are lost; each counts exactly once.");
+
+  /** Each add takes a lock, reads, and writes with its release. */
+  public static final CounterWorkload LOCKED =
+      new CounterWorkload(
+          "locked-counter",
+          "Holders of a lock read a count and commit the next; none is lost or repeated.");
+
   private static final long COUNTERS = 3;
-
-  @Override
-  public String name() {
-    return "counter";
-  }
-
-  @Override
-  public String explanation() {
-    return "Increments are retried when their replies are lost; each counts exactly once.";
-  }
 
   @Override
   public Generator load(long seed) {

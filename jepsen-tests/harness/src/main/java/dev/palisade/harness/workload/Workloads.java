@@ -17,12 +17,13 @@ public final class Workloads {
           new WatchesWorkload(),
           new BankWorkload(),
           new SetWorkload(),
-          new CounterWorkload(),
+          CounterWorkload.PLAIN,
           new AppendWorkload(),
           new RevisionsWorkload(),
           new StaleReadsWorkload(),
           new MembershipWorkload(),
           new OneNameWorkload(),
+          CounterWorkload.LOCKED,
           new ListAppendWorkload(),
           new KubernetesWorkload(),
           EtcdLockWorkload.LOCKS,
@@ -39,8 +40,9 @@ public final class Workloads {
 
   /**
    * Finds workloads by name, separated by commas; {@code all} for every one that neither fills the
-   * disks, nor runs alone, nor needs etcd's API. It also lacks {@code list-append} and {@code
-   * one-name}, because callers have counted their workers and written their clients for the others.
+   * disks, nor runs alone, nor needs etcd's API. It also lacks {@code list-append}, {@code
+   * locked-counter} and {@code one-name}, because callers have counted their workers and written
+   * their clients for the others.
    *
    * @throws IllegalArgumentException for an unknown or repeated name; lists the known ones
    */
@@ -50,6 +52,7 @@ public final class Workloads {
           .filter(each -> each.diskMib() == 0 && !each.runsAlone())
           .filter(each -> !(each instanceof EtcdApiWorkload))
           .filter(each -> !(each instanceof ListAppendWorkload || each instanceof OneNameWorkload))
+          .filter(each -> !each.equals(CounterWorkload.LOCKED))
           .toList();
     }
     List<Workload> named = new ArrayList<>();

@@ -99,7 +99,7 @@ class CounterWorkloadTest {
   }
 
   private List<CheckResult> judge(String lines) throws IOException {
-    return new CounterWorkload()
-        .judge(HistoryFormat.JSONL.parse(lines), new Judging(folder, Duration.ofSeconds(20)));
+    return CounterWorkload.PLAIN.judge(
+        HistoryFormat.JSONL.parse(lines), new Judging(folder, Duration.ofSeconds(20)));
   }
 }

@@ -87,8 +87,8 @@ class EvidenceTest {
         {"process":1,"type":"invoke","f":"read","key":"c0","value":null}
         {"process":1,"type":"ok","f":"read","key":"c0","value":[3,8]}
         """;
-    assertThat(proof(new CounterWorkload(), "within the bounds", lines)).containsExactly("read");
-    assertThat(proof(new CounterWorkload(), "once", lines)).containsExactly("add 8", "read");
+    assertThat(proof(CounterWorkload.PLAIN, "within the bounds", lines)).containsExactly("read");
+    assertThat(proof(CounterWorkload.PLAIN, "once", lines)).containsExactly("add 8", "read");
   }
 
   @Test

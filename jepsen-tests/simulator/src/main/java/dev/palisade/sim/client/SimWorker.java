@@ -1,8 +1,11 @@
 package dev.palisade.sim.client;
 
 import dev.palisade.client.AcquireOptions;
+import dev.palisade.client.GetResult;
+import dev.palisade.client.KeyValue;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeException;
+import dev.palisade.client.Txn;
 import dev.palisade.sim.oracle.Claims;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -11,11 +14,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * A part of an application that takes one lock after the other: as a writer, as a reader, or for
  * permits of a semaphore; or else always an etcd lock. It waits for a limited time, and sometimes
  * cancels. Not thread-safe.
+ *
+ * <p>A sole holder raises a counter with its release. The log refuses to see a value twice, so it
+ * shows if a holder has read an old count.
  */
 final class SimWorker {
   private static final int PERMITS = 3;
@@ -47,6 +54,11 @@ final class SimWorker {
     application.after(rng.around(300), () -> new Attempt().begin());
   }
 
+  /** It lies behind every range that other clients delete. */
+  private static String counterOf(String lock) {
+    return "zz-count/" + lock;
+  }
+
   private final class Attempt {
     private final Duration ttl = application.anyTtl();
     private final long waitMillis = rng.pick(List.of(0L, 100L, 1_500L, 5_000L));
@@ -62,7 +74,7 @@ final class SimWorker {
       }
       int permits = 1 + rng.below(2);
       switch (rng.below(3)) {
-        case 0 -> acquire("report", options, Claims.WHOLE);
+        case 0 -> acquire("report", options.reading(counterOf("report")), Claims.WHOLE);
         case 1 -> acquire("report", options.shared(), 1);
         default ->
             acquire("pool", options.permits(permits, PERMITS), Claims.WHOLE * permits / PERMITS);
@@ -107,17 +119,24 @@ final class SimWorker {
     }
 
     private void hold(LockHandle handle, int share) {
+      CompletableFuture<GetResult> count =
+          share == Claims.WHOLE
+              ? handle.readAsync(counterOf(handle.name()))
+              : new CompletableFuture<>();
       application.note("holds " + handle.token());
       handle.onLost(_ -> isOver = true);
       Claims.Holder holder = application.holder(handle::isHeld, () -> isOver);
       application
           .claims()
           .add(application.name(), handle.name(), handle.token().token(), share, holder);
-      application.after(rng.around(600), () -> release(handle));
+      application.after(rng.around(600), () -> release(handle, count));
     }
 
-    private void release(LockHandle handle) {
+    private void release(LockHandle handle, CompletableFuture<GetResult> count) {
       isOver = true;
+      if (count.state() == Future.State.SUCCESS) {
+        raise(handle, count.resultNow());
+      }
       long startNanos = application.nanoTime();
       var unused =
           handle
@@ -128,6 +147,13 @@ final class SimWorker {
                     return null;
                   });
       finishOrGoOn();
+    }
+
+    /** It does so also after a loss, which the store must refuse. */
+    private void raise(LockHandle handle, GetResult count) {
+      long next = count.kv().map(KeyValue::version).orElse(0L) + 1;
+      Txn txn = application.client().txn().thenPut(counterOf(handle.name()), handle.name() + next);
+      var unused = handle.commitAsync(txn);
     }
 
     private void finishOrGoOn() {

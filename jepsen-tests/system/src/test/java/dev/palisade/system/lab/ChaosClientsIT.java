@@ -65,6 +65,7 @@ class ChaosClientsIT {
     functions.put("set", Set.of("add", "read", "final"));
     functions.put("watches", Set.of("write", "poll", "catch-up"));
     functions.put("counter", Set.of("add", "read"));
+    functions.put("locked-counter", Set.of("add", "read"));
     functions.put("append", Set.of("append", "read", "final"));
     functions.put("list-append", Set.of("txn"));
     functions.put("revisions", Set.of("put", "txn", "get", "get-at", "stale-get-at"));

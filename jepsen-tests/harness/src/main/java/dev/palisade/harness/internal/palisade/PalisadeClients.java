@@ -47,8 +47,11 @@ public final class PalisadeClients {
       case "stale-reads" ->
           noting(cluster, (client, _) -> new StaleReadsClient(client, cluster, STALE_READ_MILLIS));
       case "membership" -> noting(cluster, (client, _) -> new MembersClient(client, cluster));
-      case "counter" ->
-          Optional.of(worker -> RecordingClient.of(told -> counter(cluster, worker, told)));
+      case "counter", "locked-counter" -> {
+        boolean locks = workload.equals("locked-counter");
+        yield Optional.of(
+            worker -> RecordingClient.of(told -> counter(cluster, worker, locks, told)));
+      }
       default -> Optional.empty();
     };
   }
@@ -77,7 +80,8 @@ public final class PalisadeClients {
                     new ListsAtLeader(open(endpoints(cluster), cluster.clientTls(), told))));
   }
 
-  private static Client counter(Cluster cluster, int worker, Consumer<Acknowledgement> told) {
+  private static Client counter(
+      Cluster cluster, int worker, boolean locks, Consumer<Acknowledgement> told) {
     ReplyLosingRelay relay = ReplyLosingRelay.open(ONE_LOST_IN, new SplittableRandom(worker));
     PalisadeClient client =
         cluster
@@ -88,7 +92,7 @@ public final class PalisadeClients {
             .httpProxy(relay.address().toString())
             .onAcknowledgement(told)
             .build();
-    return new CounterClient(client, relay);
+    return new CounterClient(client, relay, locks);
   }
 
   private static List<String> endpoints(Cluster cluster) {
