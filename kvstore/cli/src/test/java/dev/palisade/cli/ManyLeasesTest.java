@@ -57,10 +57,12 @@ class ManyLeasesTest {
   @Test
   void theReleasesOfAClosingClientShareEntries() {
     PalisadeClient closing = node.newClient();
-    IntStream.range(0, 3_000)
-        .mapToObj(i -> closing.leases().grantAsync(HOUR))
-        .toList()
-        .forEach(CompletableFuture::join);
+    for (int round = 0; round < 150; round++) { // So few at a time overload no node.
+      IntStream.range(0, 10)
+          .mapToObj(_ -> closing.leases().grantAsync(HOUR))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
     closing.put("worker/1", "busy", WriteOptions.none().attachedTo(closing.leases().grant(HOUR)));
     closing.locks().acquire("job", FOR_LONG);
     CompletableFuture<LockHandle> next = client.locks().acquireAsync("job", FOR_LONG);

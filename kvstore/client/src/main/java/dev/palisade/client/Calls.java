@@ -267,6 +267,7 @@ final class Calls {
 
     /** Notes that the call ends before it was sent; returns the reason. */
     PalisadeException notSent(PalisadeException why) {
+      request.failed();
       tellEnd(null, why);
       return why;
     }
@@ -332,6 +333,9 @@ final class Calls {
           && !ownWrites.isEmpty()
           && !(how.failure instanceof RefusedException)) {
         ownWrites.ended(request.onWire(), how.answer);
+      }
+      if (how.failure != null) {
+        request.failed();
       }
       return Objects.requireNonNullElse(outcome.compareAndExchange(null, how), how);
     }

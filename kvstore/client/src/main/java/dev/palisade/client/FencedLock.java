@@ -168,24 +168,24 @@ public final class FencedLock implements Lock {
    *     relies on it
    */
   public TxnResult commit(Txn txn) {
-    return lastHold().commit(txn);
+    Hold last = lastHold();
+    return last.handle.commit(txn, last.use::end);
   }
 
   /** As {@link #commit}, without waiting; but {@link #unlock} waits for the transaction. */
   public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-    return lastHold().commitAsync(txn);
+    Hold last = lastHold();
+    return last.handle.commitAsync(txn, last.use::end);
   }
 
-  /** Lets the next thread join the queue in the store. */
-  private LockHandle lastHold() {
+  private Hold lastHold() {
     Hold own = ownHold();
     if (own.count > 1) {
       throw new IllegalStateException(
           "this thread holds lock '%s' %d times, and a commit would release all; write with its token"
               .formatted(name, own.count));
     }
-    own.use.end();
-    return own.handle;
+    return own;
   }
 
   /**

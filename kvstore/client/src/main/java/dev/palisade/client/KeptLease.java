@@ -33,6 +33,8 @@ final class KeptLease implements LeaseKeeper.Holder {
   /** Null unless the holder has sent its last write; says whether that has ended the lease. */
   private volatile @Nullable CompletableFuture<Boolean> commit;
 
+  private volatile boolean wasLostAtCommit;
+
   /** The lock that it serves; null for a lease of the program. */
   private volatile @Nullable String lock;
 
@@ -165,7 +167,8 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   /** As {@link #ensureHeld}, but the program may have let it go. */
   void ensureNotLost() {
-    if (commit == null && (revoked == null || loss.isDone())) {
+    CompletableFuture<Boolean> last = commit;
+    if (last == null ? revoked == null || loss.isDone() : wasLostAtCommit && !last.getNow(false)) {
       ensureHeld();
     }
   }
@@ -180,6 +183,7 @@ final class KeptLease implements LeaseKeeper.Holder {
     if (commit != null || (revoked != null && !loss.isDone())) {
       throw new IllegalStateException(describe() + " was released by this client");
     }
+    wasLostAtCommit = lossNow() != null;
     commit = hasEndedLease;
     if (revoked == null) {
       revoked = hasEndedLease.thenCompose(this::afterCommit);

@@ -315,9 +315,12 @@ final class KeptLeases implements AutoCloseable {
   private void finish(List<KeptLease> open, List<CompletableFuture<?>> stopped) {
     Waiting.quietly(allOf(stopped), LISTENER_PATIENCE);
     open.forEach(KeptLease::release);
-    Waiting.quietly(
-        allOf(open.stream().map(KeptLease::commit).filter(Objects::nonNull).toList()),
-        callTimeout());
+    List<CompletableFuture<Boolean>> commits =
+        open.stream().map(KeptLease::commit).filter(Objects::nonNull).toList();
+    if (calls.mayWait()) {
+      Waiting.quietly(allOf(commits), callTimeout());
+    }
+    commits.forEach(late -> late.complete(false)); // Their leases are revoked now.
     List<KeptLease> left = open;
     for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
       before = left.size();

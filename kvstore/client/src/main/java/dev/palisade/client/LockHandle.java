@@ -86,8 +86,12 @@ public final class LockHandle implements AutoCloseable {
    * @throws IllegalStateException if this handle is closed, or has committed before
    */
   public TxnResult commit(Txn txn) {
+    return commit(txn, () -> {});
+  }
+
+  TxnResult commit(Txn txn, Runnable letGo) {
     calls.requireOtherThread("commit");
-    TxnResult result = calls.await(send(txn, calls::admit), "commit", Call.Kind.MUTATION);
+    TxnResult result = calls.await(send(txn, letGo, calls::admit), "commit", Call.Kind.MUTATION);
     close();
     return result;
   }
@@ -95,12 +99,16 @@ public final class LockHandle implements AutoCloseable {
   /**
    * As {@link #commit}, without waiting, so that a loop can ask for its next lock meanwhile. Join
    * the future before the next job's work. Cancelling it stops nothing, and {@link #close} waits
-   * for the transaction.
+   * for the transaction, up to the client's timeout. Only the future says whether it has run.
    */
   public CompletableFuture<TxnResult> commitAsync(Txn txn) {
+    return commitAsync(txn, () -> {});
+  }
+
+  CompletableFuture<TxnResult> commitAsync(Txn txn, Runnable letGo) {
     CompletableFuture<TxnResult> result = new CompletableFuture<>();
     var unused =
-        send(txn, calls::start)
+        send(txn, letGo, calls::start)
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {
@@ -114,22 +122,22 @@ public final class LockHandle implements AutoCloseable {
     return result;
   }
 
+  /**
+   * @param letGo runs once the handle has ended, before the transaction is sent
+   */
   private CompletableFuture<TxnResult> send(
-      Txn txn, Function<Request<TxnResult>, CompletableFuture<TxnResult>> start) {
+      Txn txn, Runnable letGo, Function<Request<TxnResult>, CompletableFuture<TxnResult>> start) {
     CompletableFuture<Boolean> hasEndedLease = new CompletableFuture<>();
     Request<TxnResult> request =
         txn.asLastWrite(token, lease.id(), lease.cluster())
-            .onAnswer(answer -> hasEndedLease.complete(answer.getTxn().getLeaseEnded()));
+            .onEnd(end -> hasEndedLease.complete(end != null && end.getTxn().getLeaseEnded()));
     lease.releaseBy(hasEndedLease);
-    CompletableFuture<TxnResult> call = null;
     try {
-      call = start.apply(request);
-      var unused = call.whenComplete((answer, failure) -> hasEndedLease.complete(false));
-      return call;
-    } finally {
-      if (call == null) {
-        hasEndedLease.complete(false);
-      }
+      letGo.run();
+      return start.apply(request);
+    } catch (Throwable notSent) {
+      hasEndedLease.complete(false);
+      throw notSent;
     }
   }
 

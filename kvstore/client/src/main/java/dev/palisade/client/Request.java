@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request, and how to read its answer.
@@ -29,7 +30,7 @@ final class Request<T> {
   private Duration patience = Duration.ZERO;
   private Duration hedgeAfter = Duration.ZERO;
   private boolean isBlocking;
-  private Consumer<Result> answerListener = result -> {};
+  private Consumer<@Nullable Result> endListener = result -> {};
   private volatile long cluster = Origins.UNKNOWN;
 
   /**
@@ -92,10 +93,17 @@ final class Request<T> {
     return this;
   }
 
-  /** Gives the answer to this listener first, on the engine's thread. */
-  Request<T> onAnswer(Consumer<Result> listener) {
-    answerListener = listener;
+  /**
+   * Tells this listener of the end before any executor does: it gets the answer, or else null. Only
+   * its first call counts.
+   */
+  Request<T> onEnd(Consumer<@Nullable Result> listener) {
+    endListener = listener;
     return this;
+  }
+
+  void failed() {
+    endListener.accept(null);
   }
 
   boolean isBlocking() {
@@ -145,7 +153,7 @@ final class Request<T> {
               + "; use a client of the server's version");
     }
     cluster = result.getCluster();
-    answerListener.accept(result);
+    endListener.accept(result);
     return reader.apply(result);
   }
 

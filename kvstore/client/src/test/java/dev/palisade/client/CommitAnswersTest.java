@@ -4,6 +4,7 @@ import static dev.palisade.proto.kv.Operation.RequestCase.RENEW_LEASES;
 import static dev.palisade.proto.kv.Operation.RequestCase.REVOKE_LEASE;
 import static dev.palisade.proto.kv.Operation.RequestCase.TXN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.palisade.proto.kv.Operation;
@@ -81,6 +82,42 @@ final class CommitAnswersTest {
         .withCauseInstanceOf(UnknownOutcomeException.class);
     await().atMost(PATIENCE).until(() -> store.leases() == 0);
     assertThat(node.received(TXN)).hasSize(1);
+  }
+
+  @Test
+  void aLossBeforeACommitThatNobodyJoinsIsStillThrown() {
+    assertThatExceptionOfType(LeaseLostException.class)
+        .isThrownBy(
+            () ->
+                client
+                    .locks()
+                    .run(
+                        "job",
+                        AcquireOptions.ttl(Duration.ofSeconds(1)),
+                        held -> {
+                          store.endAll();
+                          await().atMost(PATIENCE).until(() -> !held.isHeld());
+                          var unused = held.commitAsync(client.txn());
+                        }));
+  }
+
+  @Test
+  void aClientThatClosesOnItsOwnThreadRevokesInsteadOfWaitingForItself() {
+    LockHandle first = client.locks().acquire("job", FOR_LONG);
+    CompletableFuture<Void> closed =
+        client
+            .locks()
+            .acquireAsync("job", FOR_LONG)
+            .thenAccept(
+                held -> {
+                  var unused = held.commitAsync(client.txn());
+                  client.close();
+                });
+
+    var unused = first.closeAsync();
+
+    assertThat(closed).succeedsWithin(PATIENCE.dividedBy(2));
+    await().atMost(PATIENCE).until(() -> store.leases() == 0);
   }
 
   @Test

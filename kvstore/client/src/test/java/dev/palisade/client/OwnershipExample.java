@@ -3,7 +3,9 @@ package dev.palisade.client;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The examples of docs/build/locks.md and docs/build/fences.md, which show what stands between the
@@ -43,6 +45,36 @@ final class OwnershipExample {
         client.locks().acquire("locks/payroll", AcquireOptions.standard().etcd())) {
       client.put("payroll/today", "42 rows", WriteOptions.fencedBy(held));
     }
+    // end
+  }
+
+  /** The test of the manual's examples runs this one, on a real store. */
+  static void commit(PalisadeClient client) {
+    // begin
+    client.put("stock/pens", "12");
+    AcquireOptions withPens = AcquireOptions.standard().reading("stock/pens");
+    try (LockHandle held = client.locks().acquire("stock", withPens)) {
+      long pens = Long.parseLong(held.read("stock/pens").text().orElseThrow());
+      held.commit(client.txn().thenPut("stock/pens", Long.toString(pens - 1)));
+    }
+    // end
+  }
+
+  /** The test of the manual's examples runs this one, on a real store. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The commit reports what matters.
+  static void commitInALoop(PalisadeClient client) {
+    // begin
+    CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    for (String order : List.of("orders/1", "orders/2")) {
+      LockHandle held = client.locks().acquire(order, AcquireOptions.standard());
+      try {
+        last.join();
+        last = held.commitAsync(client.txn().thenPut(order + "/state", "shipped"));
+      } finally {
+        held.closeAsync();
+      }
+    }
+    last.join();
     // end
   }
 

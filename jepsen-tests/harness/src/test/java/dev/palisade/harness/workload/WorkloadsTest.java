@@ -148,6 +148,7 @@ class WorkloadsTest {
         .filteredOn(each -> !Workloads.named("all").contains(each))
         .containsExactly(
             new OneNameWorkload(),
+            CounterWorkload.LOCKED,
             new ListAppendWorkload(),
             new KubernetesWorkload(),
             EtcdLockWorkload.LOCKS,

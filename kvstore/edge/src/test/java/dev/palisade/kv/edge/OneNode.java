@@ -315,6 +315,11 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   }
 
   @Override
+  public boolean tryGet(Runnable here) {
+    return heldGets == null && RangeReader.super.tryGet(here);
+  }
+
+  @Override
   public void runGet(Runnable here, Supplier<StateView> views, LongRead aside) {
     if (heldGets == null) {
       here.run();

@@ -237,4 +237,9 @@ public abstract class Call {
   boolean isRenewal() {
     return false;
   }
+
+  /** When its answer is too late for the first of those who need it. */
+  long neededByNanos() {
+    return deadlineNanos;
+  }
 }

@@ -100,6 +100,10 @@ public final class ClientEngine {
     return settings.isFrugal() || isIdle();
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   /** Whether it only keeps its session. */
   boolean isIdle() {
     return pendingCalls == 0 && timers.nanoTime() - lastCallNanos > IDLE_NANOS;

@@ -92,6 +92,16 @@ final class KnownMembers {
         settings.isFrugal() && !named.isEmpty() && named.stream().allMatch(streams::isConnected);
     nextRefreshNanos = now + (hasAllSpares ? RARE_REFRESH_NANOS : REFRESH_NANOS);
     String asked = nextToAsk(leader);
+    ask(asked, settings.isFrugal() && asked.equals(leader) && now - prepareNanos >= 0);
+  }
+
+  /** Asks the next node in turn, for a client that has no leader and needs none. */
+  void refreshAtAnyNode() {
+    List<String> all = List.copyOf(endpoints());
+    ask(all.get(refreshes++ % all.size()), false);
+  }
+
+  private void ask(String asked, boolean connectsToAll) {
     streams.askStatus(
         asked,
         Math.max(settings.connectMillis(), REFRESH_NANOS / 1_000_000),
@@ -104,7 +114,7 @@ final class KnownMembers {
                 aliases.put(asked, member.getClientEndpoint());
               }
             }
-            if (settings.isFrugal() && asked.equals(leader) && now - prepareNanos >= 0) {
+            if (connectsToAll) {
               // After a failover, all holders would connect within the same seconds.
               endpoints(status).forEach(streams::prepare);
             }

@@ -30,6 +30,8 @@ final class LeaderTracker {
   /** For so long after a failure, the nodes are busy with clients whose leases are running out. */
   static final long RUSH_NANOS = 12_000_000_000L;
 
+  private static final long IDLE_REFRESH_NANOS = 60_000_000_000L;
+
   private final EngineSettings settings;
   private final Timers timers;
   private final RandomGenerator random;
@@ -67,6 +69,9 @@ final class LeaderTracker {
   private @Nullable String detour;
 
   private long detourEndNanos;
+
+  /** How often the idle client has lost the leader. */
+  private long absences;
 
   /** When the first search since the last leader began; null while a leader is known. */
   private @Nullable Long missedSinceNanos;
@@ -124,11 +129,24 @@ final class LeaderTracker {
     List<String> detours = detours(lastKnownLeader);
     if (engine.isIdle()) {
       engine.giveUpSession();
+      followMembersWhileIdle(++absences);
     } else if (detours.isEmpty()) {
       search();
     } else {
       takeDetour(detours.get(random.nextInt(detours.size())));
     }
+  }
+
+  /** Otherwise all nodes that the client knows might be replaced before its next call. */
+  private void followMembersWhileIdle(long absence) {
+    timers.schedule(
+        () -> {
+          if (absence == absences && current == null && !engine.isClosed()) {
+            members.refreshAtAnyNode();
+            followMembersWhileIdle(absence);
+          }
+        },
+        IDLE_REFRESH_NANOS + random.nextLong(IDLE_REFRESH_NANOS));
   }
 
   /** The nodes through which calls may go instead of this one. */

@@ -303,6 +303,16 @@ public final class LeaseKeeper {
       return true;
     }
 
+    @Override
+    long neededByNanos() {
+      long earliest = deadlineNanos;
+      for (Kept kept : leases) {
+        long end = kept.window.safeUntilNanos();
+        earliest = !kept.ended && end - earliest < 0 ? end : earliest;
+      }
+      return earliest;
+    }
+
     private static long latestEnd(List<Kept> leases) {
       long latest = leases.get(0).window.safeUntilNanos();
       for (Kept kept : leases) {

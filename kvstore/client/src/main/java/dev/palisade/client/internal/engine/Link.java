@@ -127,7 +127,7 @@ final class Link implements OperationStream.Listener {
       hasRenewal = false;
     }
     hasRenewal |= call.isRenewal();
-    affordableNanos = Math.min(affordableNanos, (call.deadlineNanos - nowNanos) / 2);
+    affordableNanos = Math.min(affordableNanos, (call.neededByNanos() - nowNanos) / 2);
   }
 
   /** Removes a call that ended in another way. */

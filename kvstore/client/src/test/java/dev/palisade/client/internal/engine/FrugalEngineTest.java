@@ -169,9 +169,23 @@ final class FrugalEngineTest {
   }
 
   @Test
+  void anIdleClientWithoutALeaderStillLearnsOfNewMembers() {
+    idleDuringAFailover();
+    Member successor = Member.newBuilder().setNode(4).setClientEndpoint("four:1").build();
+    streams.statuses.replaceAll((node, status) -> status.toBuilder().addMembers(successor).build());
+
+    time.passMillis(400_000);
+    streams.statuses.clear();
+    streams.say("four:1", "leader", 3);
+    put();
+
+    assertThat(streams.last().endpoint).isEqualTo("four:1");
+  }
+
+  @Test
   void anIdleClientStaysAwayUntilItsNextCallWhichGetsANewSession() {
     idleDuringAFailover();
-    time.passMillis(120_000);
+    time.passMillis(30_000);
     assertThat(streams.asked).isEmpty();
     assertThat(streams.opened).hasSize(1);
 

@@ -100,8 +100,8 @@ public final class Writes {
   }
 
   /**
-   * Until the last member is upgraded, every grant takes a lock, and no transaction ends a lease.
-   * Its answer says so, and the client revokes the lease.
+   * Until the last member is upgraded, every grant takes a lock, and only a single revoke ends a
+   * lease. The answers to the other forms say that they have ended none, so the client sends those.
    */
   private static Request forOlderMembers(Request request) {
     Command older =
@@ -110,6 +110,7 @@ public final class Writes {
               new Command.Grant(fence, holder, onlyIfFree, parent);
           case Command.Txn(var root, var guards, var dialect, _) ->
               new Command.Txn(root, guards, dialect);
+          case Command.RevokeLeases _ -> new Command.RevokeLease(0, List.of());
           case Command other -> other;
         };
     return new Request(request.once(), older, request.answer(), request.caller());
