@@ -2,7 +2,6 @@ package dev.palisade.kv.model;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
@@ -12,6 +11,7 @@ import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.lease.LeaseView;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -115,17 +115,7 @@ final class NaiveOwnership {
         end(ended, revision);
         yield new Outcome.LeasesExpired(ended.size());
       }
-      case Command.RevokeLeases(var ids) -> {
-        List<Long> own =
-            ids.stream()
-                .takeWhile(id -> !leases.containsKey(id) || owner.equals(owners.get(id)))
-                .toList();
-        own.stream()
-            .filter(id -> !leases.containsKey(id) && id <= lastPicked)
-            .forEach(revokedInVain::add);
-        end(own.stream().filter(leases::containsKey).distinct().toList(), revision);
-        yield new Outcome.LeasesRevoked(own.size());
-      }
+      case Command.RevokeLeases(var ids) -> revokeOwn(ids, owner, revision);
       case Command.RevokeLease(var lease, var guards) -> {
         fences.checkGuards(guards);
         fences.raiseMarks(guards, revisions.hlc());
@@ -137,6 +127,18 @@ final class NaiveOwnership {
         yield new Outcome.LeaseRevoked(existed, done[0], done[1]);
       }
     };
+  }
+
+  private Outcome revokeOwn(List<Long> ids, String owner, long revision) {
+    List<Long> own =
+        ids.stream()
+            .takeWhile(id -> !leases.containsKey(id) || owner.equals(owners.get(id)))
+            .toList();
+    own.stream()
+        .filter(id -> !leases.containsKey(id) && id <= lastPicked)
+        .forEach(revokedInVain::add);
+    end(own.stream().filter(leases::containsKey).distinct().toList(), revision);
+    return new Outcome.LeasesRevoked(own.size());
   }
 
   private Outcome grant(long chosen, long ttl, long index, String owner, long term) {
@@ -179,9 +181,12 @@ final class NaiveOwnership {
       return false;
     }
     boolean deletesRange =
-        txn.root()
-            .has(step -> step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range()));
+        txn.root().has(step -> step instanceof Step.Delete delete && !isOneKey(delete.range()));
     return keys.countAttached(txn.endLease()) <= (deletesRange ? 0 : 1_000);
+  }
+
+  private static boolean isOneKey(Command.KeyRange range) {
+    return Arrays.equals(range.toExclusive(), Command.KeyRange.ofKey(range.from()).toExclusive());
   }
 
   /** The id that the store has picked last. */

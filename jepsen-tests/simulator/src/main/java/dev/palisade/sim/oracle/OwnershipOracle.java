@@ -241,10 +241,7 @@ public final class OwnershipOracle {
       switch (command) {
         case Command.Put put -> write(put.key(), carry(put.guards()));
         case Command.Delete delete -> writes.add(new Write(delete.range(), carry(delete.guards())));
-        case Command.Txn txn -> {
-          add(txn.root(), ((Outcome.TxnDone) outcome).root(), carry(txn.guards()));
-          endsLeases = txn.endLease() != 0;
-        }
+        case Command.Txn txn -> add(txn, (Outcome.TxnDone) outcome);
         case Command.Grant grant -> {
           if (!grant.force()) {
             plainGrants.add(grant.fence());
@@ -307,6 +304,11 @@ public final class OwnershipOracle {
             Command.SetQuota _,
             Command.RemoveQuota _ -> {}
       }
+    }
+
+    private void add(Command.Txn txn, Outcome.TxnDone done) {
+      add(txn.root(), done.root(), carry(txn.guards()));
+      endsLeases = txn.endLease() != 0;
     }
 
     private void add(Step step, StepResult result, List<Condition> shown) {

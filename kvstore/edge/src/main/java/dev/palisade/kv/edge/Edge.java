@@ -130,7 +130,7 @@ public final class Edge {
         new LockWaiters(
             settings.waiting().operations(),
             settings.waiting().bytes(),
-            new GrantReads(state, ports.reader()));
+            new GrantReads(state, ports.reader()::tryGet));
     RefusedReads refusedReads = new RefusedReads(leadership);
     Lookups lookups =
         new Lookups(

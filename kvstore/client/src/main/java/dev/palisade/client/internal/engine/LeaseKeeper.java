@@ -5,6 +5,7 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,7 +145,7 @@ public final class LeaseKeeper {
       }
     }
 
-    private void doubtTicketUnlessIn(Set<Long> held) {
+    private void doubtTicketUnlessIn(Collection<Long> held) {
       long ticket = holder.ticket();
       if (!ended && ticket != 0 && !held.contains(ticket)) {
         holder.ticketInDoubt();
@@ -294,7 +295,7 @@ public final class LeaseKeeper {
     /** A renewal that goes through the log may wait while the store still answers reads. */
     private void doubtIfUnanswered() {
       if (!hasEnded()) {
-        leases.forEach(kept -> kept.doubtTicketUnlessIn(Set.of()));
+        leases.forEach(kept -> kept.doubtTicketUnlessIn(List.of()));
       }
     }
 
@@ -367,7 +368,7 @@ public final class LeaseKeeper {
         leases.forEach(kept -> kept.lose(LeaseLoss.CLUSTER_CHANGED));
       }
       leases.stream().filter(kept -> !kept.ended).forEach(kept -> kept.holder.refused(error));
-      leases.forEach(kept -> kept.doubtTicketUnlessIn(Set.of()));
+      leases.forEach(kept -> kept.doubtTicketUnlessIn(List.of()));
       tryAgain();
     }
 

@@ -2,7 +2,6 @@ package dev.palisade.kv.edge.lock;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.edge.wire.WireOutcomes;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.auth.Needs;
@@ -15,6 +14,7 @@ import dev.palisade.proto.kv.LockMode;
 import dev.palisade.proto.kv.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -26,11 +26,14 @@ public final class GrantReads {
   private static final int MAX_BYTES = 16 << 10;
 
   private final Supplier<KvStateMachine> state;
-  private final RangeReader reader;
+  private final Predicate<Runnable> tryGet;
 
-  public GrantReads(Supplier<KvStateMachine> state, RangeReader reader) {
+  /**
+   * @param tryGet runs reads, or declines while they would wait for the disk
+   */
+  public GrantReads(Supplier<KvStateMachine> state, Predicate<Runnable> tryGet) {
     this.state = state;
-    this.reader = reader;
+    this.tryGet = tryGet;
   }
 
   /**
@@ -62,7 +65,7 @@ public final class GrantReads {
   public List<KeyRead> read(String lock, long ticket, List<ByteString> keys, Proof proof) {
     List<KeyRead> reads = new ArrayList<>();
     if (state.get().ownership().place(lock, ticket) instanceof Place place && place.isHeld()) {
-      boolean unused = reader.tryGet(() -> readInto(reads, keys, proof));
+      boolean unused = tryGet.test(() -> readInto(reads, keys, proof));
     }
     return reads;
   }
