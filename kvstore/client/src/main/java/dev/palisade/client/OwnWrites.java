@@ -88,7 +88,7 @@ final class OwnWrites {
     long revision = answer == null ? Long.MAX_VALUE : revisionOf(answer);
     written.values().forEach(writes -> writes.revision = Math.max(writes.revision, revision));
     if (answer == null) {
-      written.clear(); // Later locks begin anew.
+      written.clear(); // Later locks track these keys again.
     }
   }
 

@@ -19,7 +19,7 @@ public sealed interface Outcome {
       this(root, hlc, dialect, false);
     }
 
-    /** The same, after the transaction has ended its lease. */
+    /** Returns a copy that says that the lease has ended. */
     public TxnDone withLeaseEnded() {
       return new TxnDone(root, hlc, dialect, true);
     }
