@@ -4,8 +4,10 @@ import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.Logging;
 import dev.palisade.cli.local.ServerProgram;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,8 +15,8 @@ import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import picocli.CommandLine;
 
 /**
- * The part of the {@link WarmUp} that runs the commands for keys. They get a cache of their own,
- * since a JVM loads every class of its cache when it starts.
+ * The part of the {@link WarmUp} that runs the commands for keys, leases and locks. They get a
+ * cache of their own, since a JVM loads every class of its cache when it starts.
  */
 public final class CommandWarmUp {
   private CommandWarmUp() {}
@@ -25,6 +27,7 @@ public final class CommandWarmUp {
         "slf4j.provider", NOP_FallbackServiceProvider.class.getName()); // As the launcher does.
     Logging.silence();
     run(CommandEnvironment.ofThisProcess());
+    runTheLessUsual(CommandEnvironment.ofThisProcess());
     Palisade.run(CommandEnvironment.ofThisProcess(), "--help");
     System.exit(ExitCode.OK);
   }
@@ -49,5 +52,27 @@ public final class CommandWarmUp {
     Palisade.run(environment, "range", "-o", "json");
     Palisade.run(environment, "txn", "--if", "value(a) = 1", "--then", "del a");
     Palisade.run(environment, "del", "a", "-o", "table");
+  }
+
+  /** Not beside nodes, because {@code lock} changes the signals and the files of its process. */
+  private static void runTheLessUsual(CommandEnvironment environment) {
+    byte[] pair = "{\"key\":\"b\",\"value\":\"1\"}\n".getBytes(StandardCharsets.UTF_8);
+    CommandEnvironment withPair =
+        new CommandEnvironment(
+            new ByteArrayInputStream(pair),
+            environment.out(),
+            environment.err(),
+            false,
+            environment.variables(),
+            environment.workingFolder());
+    // Without that change, the watch would never end.
+    if (Palisade.run(withPair, "import") == ExitCode.OK) {
+      Palisade.run(environment, "watch", "b", "--from=1", "--limit=1");
+    }
+    Palisade.run(environment, "export");
+    Palisade.run(environment, "lease", "grant", "1s");
+    Palisade.run(environment, "fence", "grant", "e");
+    Palisade.run(environment, "elect", "e");
+    Palisade.run(environment, "lock", "l", "--wait=10s", "--", "true");
   }
 }

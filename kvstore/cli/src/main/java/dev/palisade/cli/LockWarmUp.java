@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of the {@link WarmUp} in which threads of a Java program lock, write and release. Half
- * of them have a lock of their own, and the others compete in pairs.
+ * of them have a lock of their own, and the others compete in pairs. Every second job reads with
+ * its lock, and commits.
  */
 final class LockWarmUp {
   private static final int THREADS = 16;
@@ -42,9 +43,16 @@ final class LockWarmUp {
   }
 
   private void work(String lock) {
+    boolean commits = false;
     while (System.nanoTime() - endNanos < 0 && begun.getAndIncrement() < JOBS) {
-      try (LockHandle held = client.locks().acquire(lock, OPTIONS)) {
-        client.put(lock, VALUE, WriteOptions.fencedBy(held));
+      commits = !commits;
+      try (LockHandle held =
+          client.locks().acquire(lock, commits ? OPTIONS.reading(lock) : OPTIONS)) {
+        if (commits) {
+          held.commit(client.txn().thenPut(lock, held.read(lock).text().orElse(VALUE)));
+        } else {
+          client.put(lock, VALUE, WriteOptions.fencedBy(held));
+        }
       } catch (PalisadeException onABusyMachine) {
         LoggerFactory.getLogger(LockWarmUp.class).info("{}", onABusyMachine.getMessage());
       }

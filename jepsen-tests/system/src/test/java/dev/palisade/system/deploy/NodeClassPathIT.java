@@ -154,7 +154,7 @@ class NodeClassPathIT {
       })
   void theWordServerElsewhereLeavesACommandItsTools(String words) throws Exception {
     boolean hasOwnCache =
-        words.matches("(put|--help) .*") && Files.exists(HOME.resolve("commands.aot"));
+        words.matches("(put|lock|--help) .*") && Files.exists(HOME.resolve("commands.aot"));
     assertThat(classPathFor(words))
         .isEqualTo(
             (hasOwnCache ? HOME + "/commands.jar:" : "") + PRODUCT + ":" + HOME + "/lib/tools/*");
@@ -183,6 +183,15 @@ class NodeClassPathIT {
     assertThat(help.start().waitFor()).isEqualTo(ExitCode.OK);
     assertThat(output())
         .contains(" picocli.CommandLine source: shared objects file", "Usage: palisade get");
+  }
+
+  @Test
+  void lockFindsItsWatchdogInTheCache() throws Exception {
+    assumeTrue(Files.exists(HOME.resolve("commands.aot")), "this build has skipped the warm-up");
+    ProcessBuilder help = launcher("lock", "--help");
+    help.environment().put("PALISADE_JVM", "-XX:AOTMode=on -verbose:class");
+    assertThat(help.start().waitFor()).isEqualTo(ExitCode.OK);
+    assertThat(output()).contains(".watchdog.Libc source: shared objects file");
   }
 
   private static void assertIsTheProduct(String classPath) throws IOException {
