@@ -36,10 +36,14 @@
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-harness</artifactId>
     </dependency>
-    <!-- "palisade bench compare" has a client of etcd's API. -->
+    <!-- "palisade bench" has clients of etcd's API, as gRPC and as JSON. -->
     <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-proto-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

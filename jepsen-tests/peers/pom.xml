@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>palisade-peers</artifactId>
-  <name>Palisade: drivers of other systems, for palisade bench compare</name>
+  <name>Palisade: drivers of other systems, for palisade bench</name>
   <properties>
     <module.internal>true</module.internal>
     <zookeeper.version>3.9.5</zookeeper.version>
@@ -49,6 +49,10 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
     <!-- Server and client of ZooKeeper. Without TLS it needs no Netty. -->
     <dependency>
@@ -129,6 +133,8 @@
           <includes>
             <include>dev/palisade/peers/**</include>
             <include>dev/palisade/cli/driver/**</include>
+            <include>dev/palisade/cli/sweep/Store.java</include>
+            <include>dev/palisade/cli/sweep/package-info.java</include>
             <include>dev/palisade/cli/output/Json.java</include>
             <include>dev/palisade/cli/output/package-info.java</include>
             <include>dev/palisade/cli/bench/BenchKeys.java</include>

@@ -17,10 +17,16 @@ import org.apache.zookeeper.ZooKeeper;
  * @param plain puts and gets over the same session
  */
 record CuratorWorkload(CuratorFramework curator, ZooKeeperWorkload plain) implements LockWork {
+  private static final boolean RELEASES_IN_WRITE = Boolean.getBoolean("releasesInWrite");
   private static final int PATIENCE_SECONDS = 60;
   private static final int RETRY_MILLIS = 500;
 
   static CuratorWorkload connect(String endpoints) throws InterruptedException, TimeoutException {
+    CuratorFramework curator = open(endpoints);
+    return new CuratorWorkload(curator, ZooKeeperWorkload.over(sessionOf(curator)));
+  }
+
+  static CuratorFramework open(String endpoints) throws InterruptedException, TimeoutException {
     CuratorFramework curator =
         CuratorFrameworkFactory.builder()
             .connectString(endpoints)
@@ -34,7 +40,7 @@ record CuratorWorkload(CuratorFramework curator, ZooKeeperWorkload plain) implem
       throw new TimeoutException(
           "no session with %s opened within %d s".formatted(endpoints, PATIENCE_SECONDS));
     }
-    return new CuratorWorkload(curator, ZooKeeperWorkload.over(sessionOf(curator)));
+    return curator;
   }
 
   private static ZooKeeper sessionOf(CuratorFramework curator) {
@@ -59,14 +65,20 @@ record CuratorWorkload(CuratorFramework curator, ZooKeeperWorkload plain) implem
   public void job(String lock, byte[] key, byte[] value) throws Exception {
     Mutex mutex = new Mutex(curator, lock);
     mutex.acquire();
+    boolean isReleased = false;
     try {
       curator
           .transaction()
           .forOperations(
-              curator.transactionOp().check().forPath(mutex.ownNode()),
+              RELEASES_IN_WRITE
+                  ? curator.transactionOp().delete().forPath(mutex.ownNode())
+                  : curator.transactionOp().check().forPath(mutex.ownNode()),
               curator.transactionOp().setData().forPath(ZooKeeperWorkload.path(key), value));
+      isReleased = RELEASES_IN_WRITE;
     } finally {
-      mutex.release();
+      if (!isReleased) {
+        mutex.release();
+      }
     }
   }
 

@@ -5,7 +5,6 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Operation;
-import dev.palisade.cli.rig.Puts;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +25,9 @@ import picocli.CommandLine.Option;
           + " those of the largest node. If etcd is not installed, Palisade runs alone."
     })
 public final class ColdStartCommand implements Callable<Integer> {
+  private static final int VALUE_BYTES = 128;
+  private static final int KEYS = 100_000;
+
   private final GlobalOptions options;
 
   @Mixin private RoundOptions run = new RoundOptions();
@@ -68,8 +70,8 @@ public final class ColdStartCommand implements Callable<Integer> {
             seconds,
             0,
             0,
-            Puts.STANDARD.valueBytes(),
-            Puts.STANDARD.keys());
+            VALUE_BYTES,
+            KEYS);
     String note =
         "New nodes and a new client, %d puts in flight through etcd's API.".formatted(inFlight);
     new Scenario(

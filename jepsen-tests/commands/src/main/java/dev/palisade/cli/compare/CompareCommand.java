@@ -57,8 +57,9 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--locks",
       description =
           "Instead of --peers: measure the Java client beside Curator on ZooKeeper. In a 'job', a"
-              + " thread takes a lock of its own, writes under it, and releases it; in 'queue', all"
-              + " threads want one lock.")
+              + " thread takes a lock of its own, writes under it, and releases it. In 'loop', it"
+              + " asks for the next lock meanwhile, and in 'queue', all threads want one lock."
+              + " 'curator-txn' releases within its write, which Curator's recipe does not.")
   private boolean locks;
 
   @Mixin private RoundOptions run = new RoundOptions();

@@ -5,6 +5,7 @@ import dev.palisade.checker.internal.json.JsonText;
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Measurement;
 import dev.palisade.cli.driver.Operation;
+import dev.palisade.cli.rig.TiedProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +25,6 @@ final class DriverRun {
   /** A loop may wait this long for its last answers. */
   private static final long DRAIN_SECONDS = 20;
 
-  /** Where a driver's standard error goes. */
-  static final String LOG = "driver.log";
-
   /** Reads one line of a driver. */
   interface Parser<T> {
     T parse(String line) throws IOException;
@@ -37,7 +35,7 @@ final class DriverRun {
   /**
    * Runs a driver to its end.
    *
-   * @param folder what the driver writes to standard error goes into its {@link #LOG}
+   * @param folder what the driver writes to standard error goes into a log there
    * @param seen receives each measurement at once
    * @throws IOException when the driver fails, with what it says
    */
@@ -51,7 +49,7 @@ final class DriverRun {
   static <T> List<T> run(
       List<String> command, long patienceSeconds, Path folder, Parser<T> parser, Consumer<T> seen)
       throws IOException, InterruptedException {
-    Path log = folder.resolve(LOG);
+    Path log = folder.resolve(TiedProcesses.DRIVER_LOG);
     Process driver =
         new ProcessBuilder(command).directory(folder.toFile()).redirectError(log.toFile()).start();
     Thread atExit = new Thread(driver::destroyForcibly, "end-driver");

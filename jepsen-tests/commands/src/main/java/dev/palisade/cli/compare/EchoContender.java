@@ -4,6 +4,7 @@ import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.cli.rig.TemporaryFolder;
+import dev.palisade.cli.rig.TiedProcesses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

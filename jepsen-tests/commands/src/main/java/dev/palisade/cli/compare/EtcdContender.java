@@ -44,7 +44,7 @@ final class EtcdContender implements ComparedSystem {
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put, update, job, queue -> "fdatasync on a majority";
+      case put, update, job, loop, queue -> "fdatasync on a majority";
       case get, list -> "linearizable (ReadIndex)";
     };
   }

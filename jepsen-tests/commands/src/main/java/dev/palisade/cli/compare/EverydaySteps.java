@@ -128,7 +128,7 @@ final class EverydaySteps implements Scenario.Steps {
   private double cpuPercentOfPhase(RigCluster cluster) throws IOException {
     double nanos = 0;
     for (ProcessHandle node : cluster.processes()) {
-      nanos += ProcessUse.of(node.pid()).cpuNanos();
+      nanos += ProcessUse.cpuNanos(node.pid());
     }
     return 100 * nanos / phase.toNanos() / cluster.processes().size();
   }

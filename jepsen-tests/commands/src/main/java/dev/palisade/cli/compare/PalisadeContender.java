@@ -43,7 +43,7 @@ record PalisadeContender(String title, String workload, boolean bundles) impleme
   public String guarantee(Operation operation) {
     String promise =
         switch (operation) {
-          case put, update, job, queue -> "fdatasync on a majority";
+          case put, update, job, loop, queue -> "fdatasync on a majority";
           case get, list -> "linearizable (ReadIndex)";
         };
     return bundles ? promise + ", client batches" : promise;

@@ -2,7 +2,9 @@ package dev.palisade.cli.compare;
 
 import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.local.FreePorts;
+import dev.palisade.cli.rig.PeersModule;
 import dev.palisade.cli.rig.TemporaryFolder;
+import dev.palisade.cli.rig.TiedProcesses;
 import dev.palisade.internal.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +41,8 @@ record RheaKvContender(PeersModule module) implements ComparedSystem {
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put, update, job, queue -> "log synced on a majority (RaftOptions.sync), client batches";
+      case put, update, job, loop, queue ->
+          "log synced on a majority (RaftOptions.sync), client batches";
       case get, list -> "linearizable (ReadIndex), client batches";
     };
   }

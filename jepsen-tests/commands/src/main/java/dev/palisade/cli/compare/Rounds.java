@@ -1,8 +1,10 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.compare.ZooKeeperContender.Client;
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Measurement;
+import dev.palisade.cli.rig.PeersModule;
 import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,10 +52,13 @@ final class Rounds {
   Comparison runLocks() throws IOException, InterruptedException {
     turns.add(PalisadeContender.withLocks());
     Optional<PeersModule> module = PeersModule.find();
-    whyNoDrivers(module)
+    PeersModule.whyUnusable(module, options)
         .ifPresentOrElse(
             why -> turns.leaveOut("curator", why),
-            () -> turns.add(new ZooKeeperContender(module.orElseThrow(), true)));
+            () -> {
+              turns.add(new ZooKeeperContender(module.orElseThrow(), Client.RECIPE));
+              turns.add(new ZooKeeperContender(module.orElseThrow(), Client.RELEASING_WRITE));
+            });
     return measure();
   }
 
@@ -77,7 +82,8 @@ final class Rounds {
   private void invite(List<Peer> peers) throws IOException, InterruptedException {
     Optional<PeersModule> module = PeersModule.find();
     boolean needsModule = peers.stream().anyMatch(peer -> peer != Peer.etcd);
-    Optional<String> noDrivers = needsModule ? whyNoDrivers(module) : Optional.empty();
+    Optional<String> noDrivers =
+        needsModule ? PeersModule.whyUnusable(module, options) : Optional.empty();
     for (Peer peer : peers) {
       Optional<String> why = peer == Peer.etcd ? EtcdContender.unavailableReason() : noDrivers;
       if (why.isPresent()) {
@@ -86,25 +92,11 @@ final class Rounds {
         turns.add(
             switch (peer) {
               case etcd -> new EtcdContender();
-              case zookeeper -> new ZooKeeperContender(module.orElseThrow(), false);
+              case zookeeper -> new ZooKeeperContender(module.orElseThrow(), Client.OWN);
               case rheakv -> new RheaKvContender(module.orElseThrow());
             });
       }
     }
-  }
-
-  private Optional<String> whyNoDrivers(Optional<PeersModule> module)
-      throws IOException, InterruptedException {
-    if (module.isEmpty()) {
-      return Optional.of(
-          "its driver is built from the sources of Palisade, but this command does not run from"
-              + " them; run ./scripts/palisade in the repository");
-    }
-    if (!module.get().needsBuild()) {
-      return Optional.empty();
-    }
-    options.progress("fetching the peers and building their drivers …");
-    return module.get().build();
   }
 
   private void turn(ComparedSystem contender, TemporaryFolder folder, Consumer<String> progress)

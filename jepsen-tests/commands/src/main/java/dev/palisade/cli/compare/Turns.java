@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.rig.TemporaryFolder;
+import dev.palisade.cli.rig.TiedProcesses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -174,15 +174,15 @@ public final class Driver {
             case get -> workload.get(key);
             case update -> kubernetes().update(number, content.value(number));
             case list -> kubernetes().listPage(slot);
-            case job -> job("lock-" + slot, key, content.value(number));
-            case queue -> job("lock", key, content.value(number));
+            case job, loop -> job(operation, "lock-" + slot, key, content.value(number));
+            case queue -> job(operation, "lock", key, content.value(number));
           };
         };
     Load load = new Load(start, Driver::reason, Load.Progress.NONE);
     return ClosedLoop.run(inFlight, TimeUnit.SECONDS.toNanos(seconds), load);
   }
 
-  private CompletionStage<?> job(String lock, byte[] key, byte[] value) {
+  private CompletionStage<?> job(Operation kind, String lock, byte[] key, byte[] value) {
     if (!(workload instanceof LockWork work)) {
       throw new IllegalArgumentException("this driver takes no locks");
     }
@@ -190,7 +190,11 @@ public final class Driver {
     workers.execute(
         () -> {
           try {
-            work.job(lock, key, value);
+            if (kind == Operation.loop) {
+              work.jobOfLoop(lock, key, value);
+            } else {
+              work.job(lock, key, value);
+            }
             done.complete(lock);
           } catch (Exception failure) {
             done.completeExceptionally(failure);

@@ -19,11 +19,13 @@ public enum Operation {
   /** A thread takes a lock of its own, writes a key under it, and releases it. */
   job,
 
-  /** The same, but all threads want one lock. */
+  /** The same, but the thread asks for its next lock while it writes, if its client can. */
+  loop,
+  /** As a job, but all threads want one lock. */
   queue;
 
   /** What one client of etcd's API can measure. */
   public static final List<Operation> OF_ETCD_API = List.of(put, get, update, list);
 
-  public static final List<Operation> OF_LOCKS = List.of(put, job, queue);
+  public static final List<Operation> OF_LOCKS = List.of(put, job, loop, queue);
 }

@@ -32,16 +32,15 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * How the nodes of a {@link RigCluster} start. Unless it says otherwise there are three, with
+ * How the nodes of a {@link RigCluster} start. There are three. Unless it says otherwise they have
  * default settings, and they connect to each other directly. Starts one cluster.
  */
 public final class ClusterSetup {
-  private static final int STANDARD_NODES = 3;
+  private static final int NODES = 3;
 
   private final SystemUnderTest system;
   private final Runnable closeSystem;
   private final UnaryOperator<PalisadeClientBuilder> asClient;
-  private int nodes = STANDARD_NODES;
   private boolean isProxied;
   private boolean isLight;
   private List<String> etcdPorts = List.of();
@@ -81,7 +80,7 @@ public final class ClusterSetup {
   private static ClusterSetup palisade(
       Map<String, String> settings, long clusterId, UnaryOperator<PalisadeClientBuilder> asClient)
       throws IOException {
-    List<String> server = new ArrayList<>(ServerProgram.command(STANDARD_NODES));
+    List<String> server = new ArrayList<>(ServerProgram.command(NODES));
     server.add("--until-stdin-closes");
     PalisadeSystem system = new PalisadeSystem(server, clusterId, settings, asClient);
     return new ClusterSetup(system, system::close, asClient);
@@ -89,11 +88,6 @@ public final class ClusterSetup {
 
   static long newClusterId() {
     return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-  }
-
-  public ClusterSetup nodes(int count) {
-    nodes = count;
-    return this;
   }
 
   /**
@@ -115,11 +109,11 @@ public final class ClusterSetup {
     return this;
   }
 
-  /** The nodes serve etcd's API, at {@link RigCluster#etcdEndpoints}. Set their number first. */
+  /** The nodes serve etcd's API, at {@link RigCluster#etcdEndpoints}. */
   public ClusterSetup withEtcdApi() throws IOException {
     if (system instanceof PalisadeSystem) {
       etcdPorts =
-          FreePorts.choose(nodes, new Random()).stream().map(port -> "127.0.0.1:" + port).toList();
+          FreePorts.choose(NODES, new Random()).stream().map(port -> "127.0.0.1:" + port).toList();
     }
     return this;
   }
@@ -181,7 +175,7 @@ public final class ClusterSetup {
   public RigCluster startIn(TemporaryFolder folder) throws InterruptedException {
     folder.beforeRemoval(closeSystem);
     long seed = ThreadLocalRandom.current().nextLong();
-    ClusterShape shape = new ClusterShape(nodes, NetKind.PROXY, folder.path(), preloads, seed);
+    ClusterShape shape = new ClusterShape(NODES, NetKind.PROXY, folder.path(), preloads, seed);
     try {
       return RigCluster.awaitStart(
           Cluster.start(new Configured(), shape), folder, asClient, etcdPorts);

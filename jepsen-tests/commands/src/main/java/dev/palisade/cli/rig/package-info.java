@@ -3,9 +3,9 @@
  *
  * <p>A {@code ClusterSetup} says which nodes to start, Palisade's or etcd's, and a {@code
  * RigCluster} runs them in a {@code TemporaryFolder}. A {@code Protocol} has the plain gRPC calls
- * of one system, which {@code PlainNodes} sends. {@code Puts} is the usual closed loop, and {@code
- * SteadyLoad} an open one in the background; both stand on {@code cli.bench}, as {@code palisade
- * bench put} does. Results go into a {@code ResultTable}, and into a {@code Chart} for a picture.
+ * of one system, which {@code PlainNodes} sends. {@code SteadyLoad} is an open loop of puts in the
+ * background, which stands on {@code cli.bench}, as {@code palisade bench put} does. Results go
+ * into a {@code ResultTable}, and into a {@code Chart} for a picture.
  *
  * <p>Imports the harness' cluster and systems, the client, {@code tls.issue}, {@code cli.base},
  * {@code cli.bench}, {@code cli.load} and {@code cli.local}, but no measurement. {@code FailoverIT}

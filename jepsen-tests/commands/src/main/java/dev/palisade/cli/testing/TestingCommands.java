@@ -9,12 +9,9 @@ import dev.palisade.cli.compare.CompareCommand;
 import dev.palisade.cli.compare.EverydayCommand;
 import dev.palisade.cli.compare.LargeStoreCommand;
 import dev.palisade.cli.failover.FailoverCommand;
-import dev.palisade.cli.growth.GrowthCommand;
-import dev.palisade.cli.leases.LeaseBenchCommand;
-import dev.palisade.cli.overhead.OverheadCommand;
 import dev.palisade.cli.sim.SimCommand;
 import dev.palisade.cli.steered.SteeredClusterCommand;
-import dev.palisade.cli.watchers.WatchBenchCommand;
+import dev.palisade.cli.sweep.SweepCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,14 +33,11 @@ public final class TestingCommands implements CommandProvider {
   @Override
   public List<Object> benchmarks(GlobalOptions options) {
     return List.of(
-        new WatchBenchCommand(options),
-        new LeaseBenchCommand(options),
-        new OverheadCommand(options),
+        new SweepCommand(options),
         new FailoverCommand(options),
         new CompareCommand(options),
         new EverydayCommand(options),
         new ColdStartCommand(options),
-        new LargeStoreCommand(options),
-        new GrowthCommand(options));
+        new LargeStoreCommand(options));
   }
 }

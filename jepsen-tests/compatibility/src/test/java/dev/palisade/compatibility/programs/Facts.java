@@ -39,8 +39,10 @@ record Facts(SortedSet<String> lines) {
   /** What breaks for users of this version when they get a later one, one line for each. */
   SortedSet<String> breaksIn(Facts later) {
     SortedSet<String> breaks = new TreeSet<>();
-    for (String line : without(later)) {
-      if (!line.contains(REQUIRES)) {
+    List<String> lost = without(later);
+    for (String line : lost) {
+      boolean isOptionOfLostCommand = line.contains(" -") && lost.contains(line.split(" -", 2)[0]);
+      if (!line.contains(REQUIRES) && !isOptionOfLostCommand) {
         breaks.add("lost: " + line);
       }
     }

@@ -11,6 +11,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,33 +46,32 @@ class BenchIT {
     assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("IN-FLIGHT  OPS/S  P50 MS");
   }
 
+  /** Each step checks its result, and fails the command if that is wrong. */
   @Test
   @Tag("slow")
-  void theOverheadOfEachFeatureIsARatioWithItsError() {
-    int exitCode =
-        bench("overhead", "--of=traces,metrics", "--rounds=2", "--seconds=1", "--warm-up=1");
+  @Timeout(1_800)
+  void theSweepTimesEachFeatureThroughEachInterfaceThatHasIt() {
+    int exitCode = bench("sweep", "--alone", "--rounds=1", "--warm-up=0");
     assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
-    assertThat(out.toString(StandardCharsets.UTF_8).lines().skip(1))
-        .hasSize(2)
-        .allMatch(line -> line.matches("(traces|metrics) +\\d+ +\\d+ +[\\d.]+ ± [\\d.]+"));
-  }
-
-  @Test
-  @Tag("slow")
-  void aHandOverTakesAFewCallsHoweverManyWait() {
-    int exitCode =
-        bench(
-            "leases", "--waiters=100", "--renewed=10", "--ending=10", "--seconds=1", "--warm-up=0");
-    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
-    assertThat(out.toString(StandardCharsets.UTF_8))
-        .containsPattern("calls for each hand-over: \\d\\.\\d; with 10 waiters: \\d\\.\\d\n");
+    Map<String, Set<String>> interfaces = new TreeMap<>();
+    for (String row : out.toString(StandardCharsets.UTF_8).lines().skip(1).toList()) {
+      String[] cells = row.split(" +", -1);
+      interfaces.computeIfAbsent(cells[0], _ -> new TreeSet<>()).add(cells[1]);
+    }
+    assertThat(interfaces)
+        .hasSize(22)
+        .containsEntry("range", Set.of("java", "grpc", "json", "command"))
+        .containsEntry("election", Set.of("java", "grpc", "json", "command"))
+        .containsEntry("backup", Set.of("grpc", "json", "command"))
+        .containsEntry("view", Set.of("java"));
   }
 
   @Test
   void nonsenseIsRefusedBeforeAnythingIsStarted() {
     assertThat(bench("put", "--seconds=0")).isEqualTo(ExitCode.USAGE);
     assertThat(bench("put", "--in-flight=0")).isEqualTo(ExitCode.USAGE);
-    assertThat(bench("overhead", "--rounds=1")).isEqualTo(ExitCode.USAGE);
+    assertThat(bench("sweep", "--rounds=0")).isEqualTo(ExitCode.USAGE);
+    assertThat(bench("sweep", "--only=weight")).isEqualTo(ExitCode.USAGE);
     assertThat(bench("scan")).isEqualTo(ExitCode.USAGE);
   }
 

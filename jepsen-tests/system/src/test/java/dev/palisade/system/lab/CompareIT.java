@@ -66,6 +66,7 @@ class CompareIT {
   }
 
   @Test
+  @Timeout(600)
   void locksAreMeasuredAsJobsAndAsAQueue() {
     int exitCode =
         compare(
@@ -75,7 +76,12 @@ class CompareIT {
         .filteredOn(row -> row.startsWith("palisade "))
         .map(row -> row.split(" +", -1))
         .map(cells -> cells[1] + " with " + cells[8] + " errors")
-        .containsExactly("put with 0 errors", "job with 0 errors", "queue with 0 errors");
+        .containsExactly(
+            "put with 0 errors", "job with 0 errors", "loop with 0 errors", "queue with 0 errors");
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .as("no other test builds the drivers of the peers")
+        .containsPattern("\ncurator +queue ")
+        .containsPattern("\ncurator-txn +queue ");
   }
 
   @Test

@@ -49,18 +49,6 @@ class SecureClusterIT {
         .atMost(Duration.ofSeconds(30))
         .until(() -> Run.in(folder).palisade("health").exitCode() == ExitCode.OK);
     ok("top", "--times=1", "--interval=100ms");
-    Run watch =
-        Run.in(folder)
-            .palisade(
-                "bench",
-                "watch",
-                "--seconds=1",
-                "--warm-up=0",
-                "--watchers=10",
-                "--watchers-per-key=5",
-                "--rate=50");
-    assertThat(watch.exitCode()).as(watch.err()).isZero();
-    assertThat(watch.out()).containsPattern("at most [1-9]\\d* of \\d+ MiB of heap");
     ok("member", "list");
     ok("snapshot", "now", "--timeout=60s");
     ok("snapshot", "save", "state.backup");

@@ -1,4 +1,4 @@
-package dev.palisade.cli.compare;
+package dev.palisade.cli.rig;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,9 +1,8 @@
-package dev.palisade.cli.compare;
+package dev.palisade.cli.rig;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.ServerProgram;
-import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,10 @@ import java.util.concurrent.TimeUnit;
  * server, a shell waits for the end of its input, which this process holds open, and then kills the
  * server.
  */
-final class TiedProcesses implements AutoCloseable {
+public final class TiedProcesses implements AutoCloseable {
+  /** Where a driver's standard error goes, in the folder of its servers. */
+  public static final String DRIVER_LOG = "driver.log";
+
   private static final int KILL_SECONDS = 10;
 
   private final Path folder;
@@ -33,20 +35,25 @@ final class TiedProcesses implements AutoCloseable {
   }
 
   /** Servers that also end when this folder is closed. */
-  static TiedProcesses in(TemporaryFolder folder) {
+  public static TiedProcesses in(TemporaryFolder folder) {
     TiedProcesses processes = new TiedProcesses(folder.path());
     folder.beforeRemoval(processes::close);
     return processes;
   }
 
   /** Starts a server, whose output goes to {@code NAME.log}. */
-  void start(String name, List<String> server) throws IOException {
+  public void start(String name, List<String> server) throws IOException {
     shells.add(
         new ProcessBuilder(ServerProgram.tied(server))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve(name + ".log").toFile())
             .start());
+  }
+
+  /** The processes that the shells have started. */
+  public List<ProcessHandle> servers() {
+    return shells.stream().flatMap(Process::children).toList();
   }
 
   /** Kills the servers and waits until they have ended. */
@@ -76,7 +83,7 @@ final class TiedProcesses implements AutoCloseable {
   }
 
   /** The last line that each server of a folder wrote, for an error; empty if there is none. */
-  static String exitReason(Path folder) throws IOException {
+  public static String exitReason(Path folder) throws IOException {
     List<String> words = new ArrayList<>();
     try (var files = Files.walk(folder, 2)) {
       for (Path log : files.filter(file -> isLogOfServer(folder, file)).sorted().toList()) {
@@ -93,7 +100,7 @@ final class TiedProcesses implements AutoCloseable {
   private static boolean isLogOfServer(Path folder, Path file) {
     String name = file.getFileName().toString();
     return folder.equals(file.getParent())
-        ? name.endsWith(".log") && !name.equals(DriverRun.LOG)
+        ? name.endsWith(".log") && !name.equals(DRIVER_LOG)
         : name.equals("node.log"); // Of a RigCluster.
   }
 }

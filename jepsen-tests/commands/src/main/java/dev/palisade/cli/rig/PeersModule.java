@@ -1,9 +1,13 @@
-package dev.palisade.cli.compare;
+package dev.palisade.cli.rig;
 
+import com.google.common.base.Throwables;
+import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.local.ServerProgram;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The module {@code jepsen-tests/peers} of the repository that this command was built in: drivers
  * of ZooKeeper and RheaKV, and their jars. Maven builds it when it is first needed.
  */
-final class PeersModule {
+public final class PeersModule {
   private static final String MODULE = "jepsen-tests/peers";
   private static final List<String> BUILD =
       List.of(
@@ -39,7 +43,8 @@ final class PeersModule {
           MODULE + "/pom.xml",
           MODULE + "/src",
           "kvstore/cli/src/main/java/dev/palisade/cli/bench",
-          "jepsen-tests/commands/src/main/java/dev/palisade/cli/driver");
+          "jepsen-tests/commands/src/main/java/dev/palisade/cli/driver",
+          "jepsen-tests/commands/src/main/java/dev/palisade/cli/sweep/Store.java");
 
   private final Path root;
 
@@ -48,7 +53,7 @@ final class PeersModule {
   }
 
   /** The module; empty when this command does not run from its repository. */
-  static Optional<PeersModule> find() {
+  public static Optional<PeersModule> find() {
     @Nullable String home = System.getProperty("palisade.home");
     if (home == null) {
       return Optional.empty();
@@ -60,8 +65,23 @@ final class PeersModule {
         : Optional.empty();
   }
 
+  /** Builds the module if that is needed, and says why its drivers cannot run. */
+  public static Optional<String> whyUnusable(Optional<PeersModule> module, GlobalOptions options)
+      throws IOException, InterruptedException {
+    if (module.isEmpty()) {
+      return Optional.of(
+          "its driver is built from the sources of Palisade, but this command does not run from"
+              + " them; run ./scripts/palisade in the repository");
+    }
+    if (!module.get().needsBuild()) {
+      return Optional.empty();
+    }
+    options.progress("fetching the peers and building their drivers …");
+    return module.get().build();
+  }
+
   /** Whether there is no build, or a source is newer than it. */
-  boolean needsBuild() throws IOException {
+  private boolean needsBuild() throws IOException {
     Path jar = lib().resolve("palisade-peers.jar");
     if (!Files.exists(jar)) {
       return true;
@@ -80,7 +100,7 @@ final class PeersModule {
   }
 
   /** Builds it, which fetches the peers; returns the error, if there was one. */
-  Optional<String> build() throws InterruptedException {
+  private Optional<String> build() throws InterruptedException {
     Path log = root.resolve(MODULE).resolve("target").resolve("build.log");
     try {
       Files.createDirectories(log.getParent());
@@ -121,20 +141,39 @@ final class PeersModule {
    *
    * @param options of its JVM, in addition to those of every load generator
    */
-  List<String> driver(String main, List<String> options, List<String> endpoints)
+  public List<String> driver(String main, List<String> options, List<String> endpoints)
       throws IOException {
     List<String> command = new ArrayList<>(ServerProgram.loading(classPath(), options, main));
     command.add(String.join(",", endpoints));
     return command;
   }
 
+  /** Loads a client of the module into this process, whose own libraries come first. */
+  public <T> T connect(String className, Class<T> type, List<String> endpoints) throws IOException {
+    List<URL> jars = new ArrayList<>();
+    try (Stream<Path> files = Files.list(lib())) {
+      for (Path jar : files.toList()) {
+        jars.add(jar.toUri().toURL());
+      }
+    }
+    try {
+      return new URLClassLoader(jars.toArray(URL[]::new), type.getClassLoader())
+          .loadClass(className)
+          .asSubclass(type)
+          .getConstructor(String.class)
+          .newInstance(String.join(",", endpoints));
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("cannot start " + className + ": " + Throwables.getRootCause(e), e);
+    }
+  }
+
   /** Class path of drivers and servers. */
-  String classPath() {
+  public String classPath() {
     return lib() + "/*";
   }
 
   /** The version of a library; "unknown" before the build. */
-  String version(String library) {
+  public String version(String library) {
     try (Stream<Path> jars = Files.list(lib())) {
       return jars.map(jar -> jar.getFileName().toString())
           .filter(name -> name.matches(library + "-[0-9].*\\.jar"))
