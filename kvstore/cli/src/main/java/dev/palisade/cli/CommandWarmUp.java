@@ -15,14 +15,14 @@ import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import picocli.CommandLine;
 
 /**
- * The part of the {@link WarmUp} that runs the commands for keys, leases and locks. They get a
+ * The part of the {@link WarmUp} that runs the commands for keys, locks and backups. They get a
  * cache of their own, since a JVM loads every class of its cache when it starts.
  */
 public final class CommandWarmUp {
   private CommandWarmUp() {}
 
   /** The environment names the cluster. */
-  public static void main(String[] args) {
+  public static void main(String[] args) throws IOException {
     System.setProperty(
         "slf4j.provider", NOP_FallbackServiceProvider.class.getName()); // As the launcher does.
     Logging.silence();
@@ -55,7 +55,7 @@ public final class CommandWarmUp {
   }
 
   /** Not beside nodes, because {@code lock} changes the signals and the files of its process. */
-  private static void runTheLessUsual(CommandEnvironment environment) {
+  private static void runTheLessUsual(CommandEnvironment environment) throws IOException {
     byte[] pair = "{\"key\":\"b\",\"value\":\"1\"}\n".getBytes(StandardCharsets.UTF_8);
     CommandEnvironment withPair =
         new CommandEnvironment(
@@ -74,5 +74,8 @@ public final class CommandWarmUp {
     Palisade.run(environment, "fence", "grant", "e");
     Palisade.run(environment, "elect", "e");
     Palisade.run(environment, "lock", "l", "--wait=10s", "--", "true");
+    Path backup = Files.createTempFile("palisade-", ".backup");
+    Palisade.run(environment, "snapshot", "save", "--force", backup.toString());
+    Files.delete(backup);
   }
 }

@@ -186,7 +186,7 @@ class NodeClassPathIT {
   }
 
   @Test
-  void lockFindsItsWatchdogInTheCache() throws Exception {
+  void lockFindsItsOwnClassesInTheCache() throws Exception {
     assumeTrue(Files.exists(HOME.resolve("commands.aot")), "this build has skipped the warm-up");
     ProcessBuilder help = launcher("lock", "--help");
     help.environment().put("PALISADE_JVM", "-XX:AOTMode=on -verbose:class");

@@ -141,8 +141,8 @@ public final class GuardedCommand implements AutoCloseable {
   }
 
   private List<String> watchdogCommand(int socket, Duration grace) {
-    Stream<String> arguments =
-        Stream.of(
+    return Stream.of(
+            Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED",
             "-Xrs",
             "-Xms4m",
@@ -160,22 +160,9 @@ public final class GuardedCommand implements AutoCloseable {
             Watchdog.class.getName(),
             "" + socket,
             grace.toString(),
-            detached.name());
-    return Stream.concat(javaWithCache(), arguments).map(Caller::bytesOf).toList();
-  }
-
-  /** The cache of the commands has the watchdog's calls of C, which are slow to link. */
-  private static Stream<String> javaWithCache() {
-    String java = Path.of(System.getProperty("java.home", ""), "bin", "java").toString();
-    String cache = System.getProperty("palisade.commands.cache", "");
-    return cache.isEmpty()
-        ? Stream.of(java)
-        : Stream.of(
-            java,
-            "-XX:AOTCache=" + cache,
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-AOTReplayTraining",
-            "-XX:ArchiveRelocationMode=0");
+            detached.name())
+        .map(Caller::bytesOf)
+        .toList();
   }
 
   private void requireReady(List<String> message) {
