@@ -16,6 +16,11 @@ public final class ProcessUse {
         .toNanos();
   }
 
+  /** The most memory that a process had at any moment. */
+  public static long peakResidentBytes(long pid) throws IOException {
+    return number(Path.of("/proc", Long.toString(pid), "status"), "VmHWM:") << 10;
+  }
+
   /** The memory that a process has now, without mapped files, which Linux can take back. */
   public static long ownResidentBytes(long pid) throws IOException {
     return number(Path.of("/proc", Long.toString(pid), "status"), "RssAnon:") << 10;

@@ -71,7 +71,7 @@ class AnswerLargerThanTheNodeIT {
       }
 
       long pid = cluster.file().node(1).process().orElseThrow().pid();
-      assertThat(ProcessUse.of(pid).peakResidentBytes()).isBetween(100L << 20, 640L << 20);
+      assertThat(ProcessUse.peakResidentBytes(pid)).isBetween(100L << 20, 640L << 20);
     }
   }
 
