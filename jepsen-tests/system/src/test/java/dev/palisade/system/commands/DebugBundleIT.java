@@ -45,6 +45,9 @@ class DebugBundleIT {
     Run up = Run.in(folder).palisade("cluster", "up", "--nodes", "3", "--timeout=60s");
     assertThat(up.exitCode()).as(up.err()).isEqualTo(ExitCode.OK);
     assertThat(palisade("cluster", "kill", "3").exitCode()).isEqualTo(ExitCode.OK);
+    // If node 3 has led, the timeline has a leader only after the next election.
+    assertThat(Run.in(folder).palisade("put", "a", "1", "--timeout=60s").exitCode())
+        .isEqualTo(ExitCode.OK);
 
     Run bundle = palisade("debug", "bundle", "--file", "b.zip");
     assertThat(bundle.exitCode()).as(bundle.err()).isEqualTo(ExitCode.OK);
