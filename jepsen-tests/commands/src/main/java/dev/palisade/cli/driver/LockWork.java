@@ -7,7 +7,7 @@ public interface LockWork extends Workload {
   /** Takes a lock, writes an existing key only if it still holds the lock, and releases it. */
   void job(String lock, byte[] key, byte[] value) throws Exception;
 
-  /** The same, but it may return before its write. The next job on that lock then waits for it. */
+  /** Runs a job, but may return before the write ends. The next job on the lock waits for it. */
   default void jobOfLoop(String lock, byte[] key, byte[] value) throws Exception {
     job(lock, key, value);
   }

@@ -19,7 +19,7 @@ public enum Operation {
   /** A thread takes a lock of its own, writes a key under it, and releases it. */
   job,
 
-  /** The same, but the thread asks for its next lock while it writes, if its client can. */
+  /** A thread runs jobs, and asks for its next lock during each write if its client can. */
   loop,
   /** As a job, but all threads want one lock. */
   queue;

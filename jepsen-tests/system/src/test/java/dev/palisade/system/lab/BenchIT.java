@@ -46,7 +46,7 @@ class BenchIT {
     assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("IN-FLIGHT  OPS/S  P50 MS");
   }
 
-  /** Each step checks its result, and fails the command if that is wrong. */
+  /** A step that fails, or finds a wrong number of keys, fails the command. */
   @Test
   @Tag("slow")
   @Timeout(1_800)
