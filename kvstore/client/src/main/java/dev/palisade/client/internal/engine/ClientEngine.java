@@ -379,11 +379,11 @@ public final class ClientEngine {
   }
 
   /**
-   * An idle client has lost the leader. Nothing depends on its session, and a new one costs less
-   * than the connections that all idle clients would open at once.
+   * An idle client has lost the leader. Its session may expire: nothing depends on it, and a new
+   * one costs less than the connections that all idle clients would open at once.
    */
-  void giveUpSession() {
-    sessions.forget();
+  void stayAway() {
+    sessions.pause();
     List<Call> own = new ArrayList<>();
     deadlines.removeAll(own::add);
     own.forEach(this::end);

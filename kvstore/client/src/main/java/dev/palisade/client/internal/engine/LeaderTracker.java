@@ -128,7 +128,7 @@ final class LeaderTracker {
     }
     List<String> detours = detours(lastKnownLeader);
     if (engine.isIdle()) {
-      engine.giveUpSession();
+      engine.stayAway();
       followMembersWhileIdle(++absences);
     } else if (detours.isEmpty()) {
       search();

@@ -56,6 +56,7 @@ final class SessionKeeper {
   private long sentBelow = 1;
 
   private boolean acknowledging;
+  private boolean isPaused;
 
   /** The link on which the session is being closed, and what runs once it is. */
   private @Nullable Link closingLink;
@@ -99,6 +100,7 @@ final class SessionKeeper {
         "a sequence is sent within its own session",
         mutation.session,
         session);
+    isPaused = false;
     lastUseNanos = nowNanos;
     sentBelow = window.acknowledgedBelow();
     return Once.newBuilder()
@@ -165,9 +167,9 @@ final class SessionKeeper {
         : "its session expired";
   }
 
-  /** The next mutation opens a new session, and the store lets this one expire. */
-  void forget() {
-    session = 0;
+  /** Sends no keep-alive until the next mutation, which finds out whether the session expired. */
+  void pause() {
+    isPaused = true;
   }
 
   void onExpired(long expiredSession) {
@@ -262,7 +264,7 @@ final class SessionKeeper {
           if (session != ofSession) {
             return;
           }
-          if (timers.nanoTime() - lastUseNanos >= pauseNanos) {
+          if (!isPaused && timers.nanoTime() - lastUseNanos >= pauseNanos) {
             keepAlive(pauseNanos, ofSession);
           }
           keepAliveAfter(pauseNanos, ofSession);

@@ -2,6 +2,8 @@ package dev.palisade.client.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.OpenSessionResponse;
@@ -183,7 +185,7 @@ final class FrugalEngineTest {
   }
 
   @Test
-  void anIdleClientStaysAwayUntilItsNextCallWhichGetsANewSession() {
+  void anIdleClientStaysAwayUntilItsNextCallWhichContinuesItsSession() {
     idleDuringAFailover();
     time.passMillis(30_000);
     assertThat(streams.asked).isEmpty();
@@ -193,6 +195,21 @@ final class FrugalEngineTest {
     time.passMillis(1);
 
     assertThat(streams.last().endpoint).isEqualTo("two:1");
+    assertThat(streams.last().lastOperation().getOnce().getSession()).isEqualTo(7);
+    answerPut();
+    time.passMillis(40_000);
+    assertThat(streams.last().lastOperation().hasKeepAlive()).isTrue();
+  }
+
+  @Test
+  void aSessionThatExpiredWhileItsClientWasAwayIsReplaced() {
+    idleDuringAFailover();
+    time.passMillis(90_000);
+    put();
+
+    answer(Result.newBuilder().setError(Error.newBuilder().setCode(ErrorCode.SESSION_EXPIRED)));
+    time.passMillis(1);
+
     assertThat(streams.last().lastOperation().hasOpenSession()).isTrue();
   }
 }
