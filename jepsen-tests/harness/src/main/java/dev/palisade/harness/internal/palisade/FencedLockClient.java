@@ -13,15 +13,18 @@ import dev.palisade.harness.client.UnknownOutcome;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Locks as fences; a lock is acquired only if no other grant is active. */
+/**
+ * Locks as fences; a lock is acquired only if no other grant is active. After an unknown outcome, a
+ * worker learns its token from a refusal. Otherwise the lock would stay held for good.
+ */
 final class FencedLockClient implements Client {
   private final PalisadeClient client;
-  private final int worker;
+  private final String holder;
   private final Map<String, FenceToken> held = new HashMap<>();
 
   FencedLockClient(PalisadeClient client, int worker) {
     this.client = client;
-    this.worker = worker;
+    holder = "worker-" + worker;
   }
 
   @Override
@@ -36,14 +39,16 @@ final class FencedLockClient implements Client {
 
   private Completion acquire(String fence) {
     try {
-      FenceToken token = client.fences().grantIfFree(fence, "worker-" + worker);
+      FenceToken token = client.fences().grantIfFree(fence, holder);
       held.put(fence, token);
       return new Completion(OpType.OK, token.token(), noted(token));
     } catch (FencedException isHeld) {
+      Long token = isHeld.reason() == FencedException.Reason.HELD ? isHeld.currentToken() : null;
+      if (token != null && isHeld.holder().equals(holder)) {
+        held.put(fence, new FenceToken(fence, token));
+      }
       return new Completion(
-          OpType.FAIL,
-          isHeld.reason() == FencedException.Reason.HELD ? isHeld.currentToken() : null,
-          Map.of("error", String.valueOf(isHeld.getMessage())));
+          OpType.FAIL, token, Map.of("error", String.valueOf(isHeld.getMessage())));
     } catch (RefusedException refused) {
       return Completion.fail(null, String.valueOf(refused.getMessage()));
     }
