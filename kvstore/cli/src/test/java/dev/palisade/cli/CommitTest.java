@@ -9,18 +9,22 @@ import static org.awaitility.Awaitility.await;
 
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.Bytes;
+import dev.palisade.client.Changes;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.FencedLock;
 import dev.palisade.client.InvalidRequestException;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.LockHandle;
+import dev.palisade.client.OverQuotaException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.ReadOptions;
 import dev.palisade.client.RefusedException;
 import dev.palisade.client.Txn;
 import dev.palisade.client.TxnResult;
 import dev.palisade.client.UnknownOutcomeException;
+import dev.palisade.client.WatchIterator;
+import dev.palisade.client.WatchOptions;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.proto.kv.Operation.RequestCase;
 import java.io.IOException;
@@ -191,6 +195,49 @@ class CommitTest {
     assertThat(other.range(all).kvs()).map(kv -> kv.key().asText()).containsExactly(key + "/kept");
     assertThat(other.get(key + "/new", ReadOptions.linearizable().atRevision(done.revision())).kv())
         .isPresent();
+  }
+
+  @Test
+  void aCommitThatItsQuotaRefusesReleases() {
+    other.quotas().set(Bytes.of(key), 1_000);
+    LockHandle held = client.locks().acquire(lock, FOR_LONG);
+
+    assertThatExceptionOfType(OverQuotaException.class)
+        .isThrownBy(() -> held.commit(put("x".repeat(2_000))));
+
+    await().atMost(PATIENCE).untilAsserted(() -> assertEnded(held));
+    assertThat(other.get(key).text()).contains("1");
+  }
+
+  @Test
+  void aChildTokenEndsWithTheCommit() {
+    LockHandle held = client.locks().acquire(lock, FOR_LONG);
+    FenceToken child = other.fences().grantChild(held.token(), lock + "-task", "helper");
+
+    held.commit(put("2"));
+
+    assertThatExceptionOfType(FencedException.class)
+        .isThrownBy(() -> other.put(key, "late", WriteOptions.fencedBy(child)));
+  }
+
+  @Test
+  void aWatchGetsTheWriteWithItsTokenAndThenTheEndOfTheLeasesKeys() {
+    LockHandle held = client.locks().acquire(lock, FOR_LONG);
+    FenceToken token = held.token();
+    long begun =
+        client.put(key + "/mine", "", WriteOptions.none().attachedTo(held.lease())).revision();
+
+    held.commit(put("2"));
+
+    try (WatchIterator watch =
+        other.watch(KeyRange.prefix(key), WatchOptions.after(begun)).iterator()) {
+      Changes write = watch.poll(PATIENCE).orElseThrow();
+      assertThat(write.tokens()).map(Changes.CarriedToken::token).containsExactly(token);
+      assertThat(write.changes()).singleElement().matches(change -> !change.isDeletion());
+      assertThat(watch.poll(PATIENCE).orElseThrow().changes())
+          .singleElement()
+          .matches(Changes.Change::isDeletion);
+    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.KeyValue;
+import dev.palisade.client.LeaseState;
 import dev.palisade.client.LockBusyException;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.LossReason;
@@ -96,6 +97,52 @@ class EtcdLockFromJavaTest {
     }
     assertThat(queue("order")).isEmpty();
     client.locks().acquire("order", ETCD.wait(Duration.ZERO)).close();
+  }
+
+  private List<Long> leasesFor(Duration ttl) {
+    return client.leases().list().stream()
+        .filter(lease -> lease.ttl().equals(ttl))
+        .map(LeaseState::lease)
+        .toList();
+  }
+
+  /** Runs jobs until one of them gets a lease that the store had granted before it began. */
+  private void loopUntilALeaseIsReady(PalisadeClient worker, Duration ttl) {
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              List<Long> before = leasesFor(ttl);
+              try (LockHandle held =
+                  worker.locks().acquire("loop", AcquireOptions.ttl(ttl).etcd())) {
+                return before.contains(held.lease());
+              }
+            });
+  }
+
+  @Test
+  void aLoopGetsItsLeasesAheadAndLeavesNone() {
+    Duration ttl = Duration.ofHours(2);
+    loopUntilALeaseIsReady(client, ttl);
+    await().atMost(PATIENCE).until(() -> leasesFor(ttl).isEmpty());
+
+    try (PalisadeClient closing = node.newClient()) {
+      loopUntilALeaseIsReady(closing, ttl);
+    }
+    assertThat(leasesFor(ttl)).isEmpty();
+  }
+
+  @Test
+  void aLeaseThatEndedBeforeItsAttemptIsNoLoss() {
+    Duration ttl = Duration.ofHours(3);
+    loopUntilALeaseIsReady(client, ttl);
+    leasesFor(ttl).forEach(client.leases()::revoke);
+
+    try (LockHandle held =
+        client.locks().acquire("loop", AcquireOptions.ttl(ttl).etcd().wait(Duration.ZERO))) {
+      assertThat(held.isHeld()).isTrue();
+    }
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.palisade.client.Attempt.Pausing;
 import dev.palisade.client.Attempt.Queued;
 import dev.palisade.client.Attempt.State;
 import dev.palisade.client.LockKind.Place;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -139,19 +140,30 @@ final class Acquisition {
   }
 
   private void askForLease(Leasing from) {
-    KeptLease spare =
-        wish.kind() instanceof LockOfFence ? leases.expect(wish.options().ttl()) : null;
-    if (spare != null) {
+    Duration ttl = wish.options().ttl();
+    boolean isNative = wish.kind() instanceof LockOfFence;
+    KeptLease spare = isNative ? leases.expect(ttl) : leases.takeReady(ttl);
+    if (spare == null) {
+      askForGrant(from);
+    } else if (isNative) {
       begin(from, spare, new LeasingAndJoining(spare, from.timeout()));
-      return;
+    } else {
+      begin(from, spare, rules.leased(spare, true));
     }
+    if (!isNative) {
+      leases.ready().refill(ttl, spare != null);
+    }
+  }
+
+  private void askForGrant(Leasing from) {
     Request<LeaseRequests.Granted> grant =
-        LeaseRequests.grant(leases.platform(), wish.options().ttl(), from.timeout());
+        LeaseRequests.grantForLock(
+            leases.platform(), wish.options().ttl(), from.timeout(), leases.isUnused());
     whenAnswered(
         leases.grant(grant.blocking(wish.isBlocking())),
         (lease, failure) -> {
           if (failure == null) {
-            begin(from, lease, rules.leased(lease));
+            begin(from, lease, rules.leased(lease, false));
           } else { // If a lease was granted after all, it ends by itself.
             move(from, rules.failed(from, failure));
           }

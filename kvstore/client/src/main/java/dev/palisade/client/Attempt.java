@@ -47,8 +47,12 @@ final class Attempt {
   /** Asks for a lease with one of the {@link SpareLeases}, and for a place, in one request. */
   record LeasingAndJoining(KeptLease lease, Duration timeout) implements State {}
 
-  /** Asks for a place. */
-  record Joining(KeptLease lease, Duration timeout) implements State {}
+  /**
+   * Asks for a place.
+   *
+   * @param wasReady whether the lease is one of the {@link ReadyLeases}
+   */
+  record Joining(KeptLease lease, boolean wasReady, Duration timeout) implements State {}
 
   /** Has a place, and waits until a look at it is worth a call. */
   record Queued(KeptLease lease, Place place, boolean hasJustJoined, Duration atMost)
@@ -102,8 +106,8 @@ final class Attempt {
   }
 
   /** The store has granted a lease. */
-  State leased(KeptLease lease) {
-    return new Joining(lease, timeToAnswer());
+  State leased(KeptLease lease, boolean wasReady) {
+    return new Joining(lease, wasReady, timeToAnswer());
   }
 
   /** The store has said where the attempt stands. */
@@ -141,7 +145,7 @@ final class Attempt {
   /** The pause is over. */
   State resumed(Pausing pause) {
     if (pause.repeated() instanceof Joining joining) {
-      return leased(joining.lease());
+      return leased(joining.lease(), joining.wasReady());
     }
     if (pause.repeated() instanceof Looking looking) {
       return look(looking.lease(), looking.look().place(), false);
@@ -153,6 +157,9 @@ final class Attempt {
   State failed(State from, Throwable failure) {
     if (failure instanceof FencedException held && held.reason() == FencedException.Reason.HELD) {
       return new Failed(new LockBusyException(lock, held.state()));
+    }
+    if (usesSpare(from) && refusesSpare(failure)) {
+      return begin();
     }
     boolean isTemporary = Refusals.isTemporary(failure);
     if (from instanceof Looking && isTemporary) {
@@ -166,12 +173,14 @@ final class Attempt {
       // If the outcome of a join is unknown, another one with this lease could queue twice.
       return beginAgainOrFail(failure);
     }
-    if (from instanceof LeasingAndJoining && refusesSpare(failure)) {
-      return begin();
-    }
     return isTemporary || failure instanceof UnknownOutcomeException
         ? repeatOrFail(begin(), failure)
         : new Failed(failure);
+  }
+
+  private static boolean usesSpare(State state) {
+    return state instanceof LeasingAndJoining
+        || (state instanceof Joining joining && joining.wasReady());
   }
 
   /** Whether the id of a spare lease is no longer usable; then the lock was not asked. */

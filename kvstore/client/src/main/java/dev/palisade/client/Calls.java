@@ -291,6 +291,11 @@ final class Calls {
     }
 
     @Override
+    protected boolean precedesMutation() {
+      return request.precedesMutation();
+    }
+
+    @Override
     protected long hedgeAfterNanos() {
       return request.hedgeAfter().toNanos();
     }

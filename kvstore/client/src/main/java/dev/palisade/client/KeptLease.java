@@ -41,8 +41,10 @@ final class KeptLease implements LeaseKeeper.Holder {
   /** Completed when the listeners so far have heard of the loss, and returned. Guarded by this. */
   private CompletableFuture<?> told = CompletableFuture.completedFuture(null);
 
-  /** On the keeper's thread. */
-  private LeaseKeeper.@Nullable Kept kept;
+  /** Set and used on the keeper's thread. */
+  private volatile LeaseKeeper.@Nullable Kept kept;
+
+  private volatile boolean needsRenewals = true;
 
   KeptLease(KeptLeases leases, long id, long cluster, LeaseWindow window) {
     this.leases = leases;
@@ -191,7 +193,7 @@ final class KeptLease implements LeaseKeeper.Holder {
   }
 
   private CompletableFuture<Boolean> afterCommit(boolean hasEnded) {
-    leases.onKeepersThread(this::forget, () -> {});
+    stopRenewals();
     if (!hasEnded) {
       return leases.revoke(this);
     }
@@ -225,7 +227,7 @@ final class KeptLease implements LeaseKeeper.Holder {
     }
     CompletableFuture<Boolean> now = revoke.get();
     revoked = now;
-    leases.onKeepersThread(this::forget, () -> {});
+    stopRenewals();
     return now;
   }
 
@@ -262,7 +264,7 @@ final class KeptLease implements LeaseKeeper.Holder {
     if (revoked == null) {
       revoked = CompletableFuture.completedFuture(true);
       leases.forget(this);
-      leases.onKeepersThread(this::forget, () -> {});
+      stopRenewals();
     }
   }
 
@@ -272,18 +274,21 @@ final class KeptLease implements LeaseKeeper.Holder {
     release();
   }
 
-  private void forget() {
-    if (kept != null) {
-      kept.forget();
+  private void stopRenewals() {
+    needsRenewals = false;
+    LeaseKeeper.Kept renewed = kept;
+    if (renewed != null) {
+      leases.onKeepersThread(renewed::forget, () -> {});
     }
   }
 
   // On the keeper's thread.
 
-  void keptBy(LeaseKeeper.Kept kept) {
-    this.kept = kept;
-    if (revoked != null) {
-      kept.forget();
+  void keepBy(LeaseKeeper keeper) {
+    LeaseKeeper.Kept renewed = keeper.keep(id, leases.clusterOf(this), window, this);
+    kept = renewed;
+    if (!needsRenewals) {
+      renewed.forget();
     }
   }
 

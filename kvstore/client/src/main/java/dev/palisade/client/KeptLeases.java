@@ -11,10 +11,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,9 @@ final class KeptLeases implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 100;
 
+  /** A new lease waits at most so long for the keeper. */
+  private static final long TAKE_NANOS = 50_000_000;
+
   /** A release waits so long for the ordinary connection, and then takes that of renewals. */
   private static final Duration ORDINARY_PATIENCE = Duration.ofMillis(100);
 
@@ -52,9 +58,13 @@ final class KeptLeases implements AutoCloseable {
   private final Supplier<EngineThread> openConnection;
   private final Platform platform;
   private final SpareLeases spares = new SpareLeases();
+  private final ReadyLeases ready;
   private final Set<KeptLease> live =
       new ConcurrentSkipListSet<>(
           Comparator.comparingLong(KeptLease::id).thenComparingLong(KeptLease::cluster));
+
+  private final Queue<KeptLease> newLeases = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isTakingDue = new AtomicBoolean();
 
   private @Nullable Calls renewals;
   private @Nullable LeaseKeeper keeper;
@@ -76,6 +86,7 @@ final class KeptLeases implements AutoCloseable {
     ordinary = Calls.unlimited(calls.thread(), calls.defaultTimeout(), calls.watch());
     this.openConnection = openConnection;
     this.platform = platform;
+    ready = new ReadyLeases(this, platform);
   }
 
   Platform platform() {
@@ -112,14 +123,26 @@ final class KeptLeases implements AutoCloseable {
     return Handover.of(calls.start(request), this::keep, KeptLease::release);
   }
 
+  /** A new lease that is not renewed yet. Closing the client releases it. */
+  CompletableFuture<KeptLease> grantAhead(Duration ttl) {
+    return closed
+        ? CompletableFuture.failedFuture(refusalOfClosed())
+        : ordinary.start(LeaseRequests.grant(platform, ttl)).thenApply(this::tracked);
+  }
+
   private KeptLease keep(LeaseRequests.Granted granted) {
+    KeptLease lease = tracked(granted);
+    startRenewals(lease);
+    return lease;
+  }
+
+  private KeptLease tracked(LeaseRequests.Granted granted) {
     KeptLease lease = new KeptLease(this, granted.lease(), granted.cluster(), granted.window());
     if (!track(lease)) {
       // Nothing is attached to it, so it may as well end by itself.
       var unused = ordinary.start(revokeOf(lease));
       throw refusalOfClosed();
     }
-    startRenewals(lease);
     return lease;
   }
 
@@ -134,8 +157,26 @@ final class KeptLeases implements AutoCloseable {
     return new ClientClosedException("lease grant: the client was closed");
   }
 
+  /** Whether this client has never had a lease. */
+  synchronized boolean isUnused() {
+    return renewals == null;
+  }
+
   boolean isClosed() {
     return closed;
+  }
+
+  /** One of the {@link ReadyLeases}, renewed from now on; null if there is none. */
+  @Nullable KeptLease takeReady(Duration ttl) {
+    KeptLease lease = closed ? null : ready.take(ttl);
+    if (lease != null) {
+      startRenewals(lease);
+    }
+    return lease;
+  }
+
+  ReadyLeases ready() {
+    return ready;
   }
 
   SpareLeases spares() {
@@ -157,11 +198,26 @@ final class KeptLeases implements AutoCloseable {
     return lease;
   }
 
-  /** The store has granted this lease. */
+  /**
+   * The store has granted this lease. The keeper takes it before its first renewal is due, with the
+   * others of that time; so a short job never wakes the keeper's thread.
+   */
   void startRenewals(KeptLease lease) {
-    onKeepersThread(
-        () -> lease.keptBy(keeper().keep(lease.id(), clusterOf(lease), lease.window(), lease)),
-        () -> lease.end(LossReason.CLIENT_CLOSED));
+    newLeases.add(lease);
+    Runnable ifClosed = () -> lease.end(LossReason.CLIENT_CLOSED);
+    if (lease.window().renewalNanos() - platform.nanoTime() < 4 * TAKE_NANOS) {
+      onKeepersThread(this::takeNewLeases, ifClosed);
+    } else if (isTakingDue.compareAndSet(false, true)) {
+      onKeepersThread(
+          () -> renewals().thread().timers().schedule(this::takeNewLeases, TAKE_NANOS), ifClosed);
+    }
+  }
+
+  private void takeNewLeases() {
+    isTakingDue.set(false);
+    for (KeptLease lease = newLeases.poll(); lease != null; lease = newLeases.poll()) {
+      lease.keepBy(keeper());
+    }
   }
 
   /** The cluster that granted a lease, even if it got its identity only afterwards. */

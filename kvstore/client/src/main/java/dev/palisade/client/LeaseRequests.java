@@ -33,25 +33,31 @@ final class LeaseRequests {
   }
 
   static Request<Granted> grant(Platform platform, Duration ttl) {
-    return grant(platform, 0, ttl, Optional.empty());
+    return grant(platform, 0, ttl, Optional.empty(), Call.Kind.MUTATION);
   }
 
   static Request<Granted> grantAs(Platform platform, long lease, Duration ttl) {
     if (lease == 0) {
       throw new IllegalArgumentException("the id of a lease must not be 0");
     }
-    return grant(platform, lease, ttl, Optional.empty());
+    return grant(platform, lease, ttl, Optional.empty(), Call.Kind.MUTATION);
   }
 
   /**
+   * The lease of an attempt to get a lock.
+   *
    * @param atMost the call ends after this long
+   * @param isFirst the client's first one does not wait for the session. If it is sent twice, the
+   *     other lease has nothing attached, and ends by itself.
    */
-  static Request<Granted> grant(Platform platform, Duration ttl, Duration atMost) {
-    return grant(platform, 0, ttl, Optional.of(atMost));
+  static Request<Granted> grantForLock(
+      Platform platform, Duration ttl, Duration atMost, boolean isFirst) {
+    Call.Kind kind = isFirst ? Call.Kind.REPEATABLE : Call.Kind.MUTATION;
+    return grant(platform, 0, ttl, Optional.of(atMost), kind).beforeMutation();
   }
 
   private static Request<Granted> grant(
-      Platform platform, long lease, Duration ttl, Optional<Duration> timeout) {
+      Platform platform, long lease, Duration ttl, Optional<Duration> timeout, Call.Kind kind) {
     GrantLeaseRequest grant =
         GrantLeaseRequest.newBuilder()
             .setLease(lease)
@@ -60,7 +66,7 @@ final class LeaseRequests {
     FirstSend sent = new FirstSend(platform);
     return new Request<>(
         Result.OutcomeCase.GRANT_LEASE,
-        Call.Kind.MUTATION,
+        kind,
         timeout,
         grant,
         operation -> {

@@ -30,6 +30,7 @@ final class Request<T> {
   private Duration patience = Duration.ZERO;
   private Duration hedgeAfter = Duration.ZERO;
   private boolean isBlocking;
+  private boolean precedesMutation;
   private Consumer<@Nullable Result> endListener = result -> {};
   private volatile long cluster = Origins.UNKNOWN;
 
@@ -85,6 +86,16 @@ final class Request<T> {
   Request<T> hedgedAfter(Duration delay) {
     hedgeAfter = delay;
     return this;
+  }
+
+  /** A mutation will follow its answer, so the session opens meanwhile. */
+  Request<T> beforeMutation() {
+    precedesMutation = true;
+    return this;
+  }
+
+  boolean precedesMutation() {
+    return precedesMutation;
   }
 
   /** Says whether a thread waits for its end, so that it needs no executor for callbacks. */

@@ -84,6 +84,19 @@ final class SpareLeasesTest {
   }
 
   @Test
+  void theFirstLeaseDoesNotWaitForTheSession() {
+    node.follow(operation -> operation.hasOpenSession() ? null : store.apply(operation));
+    try (PalisadeClient first = PalisadeClient.builder().endpoints(node.endpoint()).build()) {
+      var unused = first.locks().acquireAsync("job", FOR_LONG);
+
+      await().atMost(PATIENCE).until(() -> store.leases() == 1);
+      assertThat(node.batches().get(0).getOperationsList())
+          .map(Operation::getRequestCase)
+          .containsExactly(GRANT_LEASE, Operation.RequestCase.OPEN_SESSION);
+    }
+  }
+
+  @Test
   void aLockThatIsTakenCostsOneRequestAndNoSpare() {
     client.locks().acquire("job", FOR_LONG);
     node.forgetBatches();

@@ -233,6 +233,11 @@ public abstract class Call {
     return kind != Kind.STALE_READ;
   }
 
+  /** Whether a mutation will follow its answer, so that the session should open meanwhile. */
+  protected boolean precedesMutation() {
+    return false;
+  }
+
   /** A renewal of leases does not wait for the answers to other calls. */
   boolean isRenewal() {
     return false;

@@ -92,6 +92,9 @@ public final class ClientEngine {
       }
       accept(call);
       hedges.added(call);
+      if (call.precedesMutation() && settings.usesSessions()) {
+        sessions.openFor(call);
+      }
     }
   }
 

@@ -31,7 +31,7 @@ public record LeaseWindow(ClockReading sent, long ttlNanos) {
   }
 
   /** When to send the next renewal: two more attempts fit before the end. */
-  long renewalNanos() {
+  public long renewalNanos() {
     return sent.monotonicNanos() + ttlNanos / 3;
   }
 

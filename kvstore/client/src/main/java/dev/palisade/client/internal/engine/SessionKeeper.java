@@ -71,11 +71,15 @@ final class SessionKeeper {
 
   /** Whether the mutation can be sent now. If not, the engine flushes again once it can. */
   boolean admits(Call mutation) {
+    openFor(mutation);
+    return session != 0 && (mutation.sequence != 0 || window.hasRoom());
+  }
+
+  /** Opens a session if there is none. */
+  void openFor(Call call) {
     if (session == 0) {
-      open(Math.max(OPEN_TIMEOUT_NANOS, mutation.deadlineNanos - timers.nanoTime()));
-      return false;
+      open(Math.max(OPEN_TIMEOUT_NANOS, call.deadlineNanos - timers.nanoTime()));
     }
-    return mutation.sequence != 0 || window.hasRoom();
   }
 
   /** The mutation has a sequence of a session that no longer exists. */
