@@ -62,6 +62,8 @@ final class RandomLockProgram {
 
   /** Counts its calls, and then returns, throws or blocks. */
   private final class Listener implements Consumer<LossReason> {
+    private static final String ON_PURPOSE = "a listener that throws on purpose";
+
     private final AtomicInteger calls = new AtomicInteger();
     private final int manner;
 
@@ -74,10 +76,18 @@ final class RandomLockProgram {
     public void accept(LossReason reason) {
       calls.incrementAndGet();
       if (manner == 1) {
-        throw new IllegalStateException("a listener that throws on purpose");
+        Thread.currentThread().setUncaughtExceptionHandler(Listener::reportUnlessOnPurpose);
+        throw new IllegalStateException(ON_PURPOSE);
       }
       if (manner == 2) {
         unblocked.join();
+      }
+    }
+
+    /** The JVM's handler would fail whichever other test is awaiting something. */
+    private static void reportUnlessOnPurpose(Thread thread, Throwable thrown) {
+      if (!ON_PURPOSE.equals(thrown.getMessage())) {
+        thread.getThreadGroup().uncaughtException(thread, thrown);
       }
     }
 
