@@ -200,7 +200,7 @@ final class KeptLeases implements AutoCloseable {
 
   /**
    * The store has granted this lease. The keeper takes it before its first renewal is due, with the
-   * others of that time; so a short job never wakes the keeper's thread.
+   * others of that time; so most short jobs do not wake the keeper's thread.
    */
   void startRenewals(KeptLease lease) {
     newLeases.add(lease);
