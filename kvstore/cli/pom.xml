@@ -13,6 +13,7 @@
   <name>Palisade: the palisade command</name>
   <properties>
     <module.internal>true</module.internal>
+    <compilers.options>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/compilers.options"</compilers.options>
   </properties>
 
   <dependencies>
@@ -234,7 +235,7 @@
             </goals>
             <configuration>
               <executable>${java.command}</executable>
-              <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
+              <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" ${compilers.options} -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
               <outputFile>${project.build.directory}/warm-up.log</outputFile>
               <!-- Without the record all works, only slower. -->
               <successCodes>
@@ -247,4 +248,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>limited-compilers</id>
+      <activation>
+        <jdk>[27,)</jdk>
+      </activation>
+      <properties>
+        <compilers.options/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

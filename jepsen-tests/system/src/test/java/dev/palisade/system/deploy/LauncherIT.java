@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher, run as a user would; it builds nothing here, because the build runs this test. */
 @Timeout(60)
@@ -67,6 +69,20 @@ class LauncherIT {
     assertEquals(ExitCode.ERROR, run.exitCode());
     assertTrue(run.err().startsWith("palisade: found no JDK 25 or newer"), run::err);
     assertEquals(1, run.err().lines().count(), run::err);
+  }
+
+  /** JDK 27 does not start with six of them on two processors. */
+  @ParameterizedTest
+  @CsvSource({"25.0.1, true", "26, true", "27.0.1, false"})
+  void aServerChoosesItsCompilerThreadsOnlyWhereTheJdkAllowsAnyNumber(
+      String version, boolean chooses) throws Exception {
+    Path jdk = fakeJdk(folder.resolve("jdk"), version);
+    Files.writeString(
+        jdk.resolve("bin/java"),
+        "#!/bin/sh\nfor each; do case $each in @*) cat \"${each#@}\" ;; esac; done\n");
+    Run run = launch(Map.of("PALISADE_JAVA", jdk.toString()), jdk, SCRIPT.toString(), "server");
+    assertTrue(run.out().contains("-XX:+UseG1GC"), run::err);
+    assertEquals(chooses, run.out().contains("-XX:CICompilerCount"));
   }
 
   @Test

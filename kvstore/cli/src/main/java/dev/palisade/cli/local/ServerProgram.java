@@ -142,7 +142,11 @@ public final class ServerProgram {
   }
 
   private static List<String> jvmOptions(String file) throws IOException {
-    return resource(file).lines().filter(line -> line.startsWith("-")).toList();
+    String text = resource(file);
+    if (file.equals(SERVER_OPTIONS) && Runtime.version().feature() < 27) {
+      text += resource("compilers.options");
+    }
+    return text.lines().filter(line -> line.startsWith("-")).toList();
   }
 
   static String resource(String file) throws IOException {
