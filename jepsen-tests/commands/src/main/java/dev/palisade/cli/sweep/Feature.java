@@ -68,7 +68,7 @@ enum Feature {
   }
 
   boolean canRepeatItsStep() {
-    return this != DELETE;
+    return this != DELETE && this != BACKUP;
   }
 
   /** Does what is not timed. */
@@ -100,6 +100,7 @@ enum Feature {
 
   private static Step backup(Store store, Work work) throws Exception {
     work.growStore();
+    Thread.sleep(1_000); // A node takes one snapshot a second, and that wait is not what is timed.
     return () -> store.backUp(work.newPath());
   }
 

@@ -13,12 +13,18 @@ public final class BackgroundThrottle {
 
   private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private long beganNanos = System.nanoTime();
+  /** Work that ends so soon delays few calls, and an operator may wait for it. */
+  private static final long WITHOUT_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final long createdNanos = System.nanoTime();
+  private long beganNanos = createdNanos;
 
   /** Call this after a piece of work; the next one may begin when it returns. */
   public void rest() {
-    long worked = System.nanoTime() - beganNanos;
-    LockSupport.parkNanos(Math.min(RESTS_PER_WORK * worked, LONGEST_REST_NANOS));
+    long now = System.nanoTime();
+    if (now - createdNanos > WITHOUT_REST_NANOS) {
+      LockSupport.parkNanos(Math.min(RESTS_PER_WORK * (now - beganNanos), LONGEST_REST_NANOS));
+    }
     beganNanos = System.nanoTime();
   }
 }
