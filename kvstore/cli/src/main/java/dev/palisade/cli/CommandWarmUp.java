@@ -28,8 +28,7 @@ public final class CommandWarmUp {
     Logging.silence();
     run(CommandEnvironment.ofThisProcess());
     runTheLessUsual(CommandEnvironment.ofThisProcess());
-    Palisade.run(CommandEnvironment.ofThisProcess(), "--help");
-    System.exit(ExitCode.OK);
+    Palisade.main(new String[] {"--help"}); // It ends the process.
   }
 
   /** Runs them in a process of their own. If that fails, they use the cache of the nodes. */
