@@ -5,6 +5,7 @@ import static dev.palisade.kv.edge.TestClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ResultStream;
 import dev.palisade.kv.edge.TestClient;
@@ -25,6 +26,7 @@ import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GrantLeaseRequest;
+import dev.palisade.proto.kv.KeyRead;
 import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OperationBatch;
@@ -354,6 +356,34 @@ class ForwardingTest {
     assertThat(cluster.frames.get(2).getAnswersCount()).isEqualTo(1);
     assertThat(other.call(ask).result().getLeaseTimeToLive().getState().getRemainingMillis())
         .isBetween(1L, 1_000L);
+  }
+
+  @Test
+  void aFollowerGivesValuesWithALockOnlyToItsHolder() {
+    ByteString key = ByteString.copyFromUtf8("a");
+    long first = grant(follower, 60_000);
+    AcquireRequest.Builder acquire = AcquireRequest.newBuilder().setLock("l").addReadKeys(key);
+    leader.call(put(1, "a", "1")).result();
+    Result held =
+        follower.call(Operation.newBuilder().setAcquire(acquire.setLease(first))).result();
+    assertThat(valuesOf(held.getAcquire().getReadsList())).containsExactly("1");
+
+    acquire.setLease(grant(other, 60_000));
+    Result queued = other.call(Operation.newBuilder().setAcquire(acquire)).result();
+    assertThat(queued.getAcquire().getPosition()).isEqualTo(1);
+    assertThat(queued.getAcquire().getReadsList()).isEmpty();
+
+    AwaitRequest.Builder await = AwaitRequest.newBuilder().setLock("l").setAtMostMillis(9_000);
+    await.setTicket(queued.getAcquire().getTicket()).addReadKeys(key);
+    Call waiting = other.call(Operation.newBuilder().setAwait(await));
+    leader.call(put(1, "a", "2")).result();
+    leader.call(
+        Operation.newBuilder().setRevokeLease(RevokeLeaseRequest.newBuilder().setLease(first)));
+    assertThat(valuesOf(waiting.result().getAwait().getReadsList())).containsExactly("2");
+  }
+
+  private static List<String> valuesOf(List<KeyRead> reads) {
+    return reads.stream().map(read -> read.getGet().getKv().getValue().toStringUtf8()).toList();
   }
 
   @Test
