@@ -59,7 +59,8 @@ public final class CompareCommand implements Callable<Integer> {
           "Instead of --peers: measure the Java client beside Curator on ZooKeeper. In a 'job', a"
               + " thread takes a lock of its own, writes under it, and releases it. In 'loop', it"
               + " asks for the next lock meanwhile, and in 'queue', all threads want one lock."
-              + " 'curator-txn' releases within its write, which Curator's recipe does not.")
+              + " 'curator-txn' releases within its write, which Curator's recipe does not."
+              + " These systems start once, and take turns of one measurement.")
   private boolean locks;
 
   @Mixin private RoundOptions run = new RoundOptions();

@@ -16,7 +16,7 @@ final class CompareMarkdown {
 
       %s
       Each system ran as three nodes on the loopback address of this machine, which they \
-      shared with the load. The systems took turns: in each of %d rounds every one got fresh \
+      shared with the load. The systems took turns for %d rounds. Each began with fresh \
       data, %,d keys of %d bytes, %d s of warm-up for puts and %d s for other operations, \
       and %d s at each level. \
       The load is a closed loop, which keeps a fixed number of operations in flight. \

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the process of a driver and reads its output. */
-final class DriverRun {
+final class DriverRun implements AutoCloseable {
   /** For the start of a cluster and the writing of all keys. */
   private static final long PREPARATION_SECONDS = 300;
 
@@ -30,7 +31,20 @@ final class DriverRun {
     T parse(String line) throws IOException;
   }
 
-  private DriverRun() {}
+  private final Path log;
+  private final Process driver;
+  private final Thread atExit;
+  private final Thread watchdog;
+
+  /** Starts a driver, which is killed after this time. Its standard error goes into the folder. */
+  DriverRun(List<String> command, long patienceSeconds, Path folder) throws IOException {
+    log = folder.resolve(TiedProcesses.DRIVER_LOG);
+    driver =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectError(log.toFile()).start();
+    atExit = new Thread(driver::destroyForcibly, "end-driver");
+    Runtime.getRuntime().addShutdownHook(atExit);
+    watchdog = watchdog(driver, patienceSeconds);
+  }
 
   /**
    * Runs a driver to its end.
@@ -49,40 +63,53 @@ final class DriverRun {
   static <T> List<T> run(
       List<String> command, long patienceSeconds, Path folder, Parser<T> parser, Consumer<T> seen)
       throws IOException, InterruptedException {
-    Path log = folder.resolve(TiedProcesses.DRIVER_LOG);
-    Process driver =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectError(log.toFile()).start();
-    Thread atExit = new Thread(driver::destroyForcibly, "end-driver");
-    Runtime.getRuntime().addShutdownHook(atExit);
-    Thread watchdog = watchdog(driver, patienceSeconds);
-    try {
-      driver.getOutputStream().close();
-      List<T> measurements = read(driver, parser, seen);
-      int exitCode = driver.waitFor();
-      if (exitCode != 0) {
-        throw new IOException("its driver failed: " + lastLine(log, exitCode));
+    try (DriverRun run = new DriverRun(command, patienceSeconds, folder)) {
+      run.driver.getOutputStream().close();
+      List<T> measurements = new ArrayList<>();
+      for (String line = run.nextLine(); line != null; line = run.nextLine()) {
+        T measurement = parser.parse(line);
+        seen.accept(measurement);
+        measurements.add(measurement);
       }
       return measurements;
-    } finally {
-      driver.destroyForcibly().waitFor();
-      watchdog.interrupt();
-      forget(atExit);
     }
   }
 
-  private static <T> List<T> read(Process driver, Parser<T> parser, Consumer<T> seen)
-      throws IOException {
-    List<T> measurements = new ArrayList<>();
-    try (BufferedReader lines = driver.inputReader()) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith("{")) { // Libraries may print whatever they like.
-          T measurement = parser.parse(line);
-          seen.accept(measurement);
-          measurements.add(measurement);
-        }
+  /** Waits for the driver's next measurement. */
+  Measurement next() throws IOException, InterruptedException {
+    String line = nextLine();
+    if (line == null) {
+      throw new IOException("its driver ended early");
+    }
+    return parse(line);
+  }
+
+  /** Lets a driver that has finished its plan measure once more. */
+  Measurement measure(Operation operation, int inFlight) throws IOException, InterruptedException {
+    driver.outputWriter().append(operation + " " + inFlight + "\n").flush();
+    return next();
+  }
+
+  /** Null if the driver has ended well. */
+  private @Nullable String nextLine() throws IOException, InterruptedException {
+    BufferedReader lines = driver.inputReader();
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      if (line.startsWith("{")) { // Libraries may print whatever they like.
+        return line;
       }
     }
-    return measurements;
+    int exitCode = driver.waitFor();
+    if (exitCode != 0) {
+      throw new IOException("its driver failed: " + lastLine(log, exitCode));
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    driver.destroyForcibly().onExit().join();
+    watchdog.interrupt();
+    forget(atExit);
   }
 
   /**
@@ -116,7 +143,7 @@ final class DriverRun {
     throw new IllegalArgumentException("'" + name + "' is " + fields.get(name) + ", not a number");
   }
 
-  private static long patienceSeconds(DriverPlan plan) {
+  static long patienceSeconds(DriverPlan plan) {
     long level = plan.seconds() + DRAIN_SECONDS;
     long operation = plan.warmUpSeconds() + DRAIN_SECONDS + level * plan.inFlight().size();
     return PREPARATION_SECONDS + plan.putWarmUpSeconds() + operation * plan.operations().size();

@@ -59,16 +59,27 @@ final class Rounds {
               turns.add(new ZooKeeperContender(module.orElseThrow(), Client.RECIPE));
               turns.add(new ZooKeeperContender(module.orElseThrow(), Client.RELEASING_WRITE));
             });
-    return measure();
+    try (ShortTurns warm = new ShortTurns(options, plan)) {
+      warm.start(turns.contenders(), rounds);
+      return measure(round -> warm.round(round, results));
+    }
+  }
+
+  private interface Round {
+    void run(int number) throws IOException, InterruptedException;
   }
 
   private Comparison measure() throws IOException, InterruptedException {
+    return measure(round -> turns.round(round, this::turn));
+  }
+
+  private Comparison measure(Round each) throws IOException, InterruptedException {
     try (TemporaryFolder folder = TemporaryFolder.create()) {
       Machine machine = Machine.here(folder.path());
       for (int round = 1; round <= rounds; round++) {
         options.progress("round " + round + " of " + rounds + ": fdatasync …");
         syncs.measure(folder.path(), probeNanos());
-        turns.round(round, this::turn);
+        each.run(round);
       }
       return new Comparison(machine, plan, rounds, turns.participants(), results, syncs);
     }

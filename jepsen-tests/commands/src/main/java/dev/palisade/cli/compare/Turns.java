@@ -43,6 +43,10 @@ final class Turns<S extends ComparedSystem> {
     participants.put(title, Participant.notRun(title, why));
   }
 
+  List<S> contenders() {
+    return List.copyOf(contenders);
+  }
+
   List<Participant> participants() {
     return List.copyOf(participants.values());
   }

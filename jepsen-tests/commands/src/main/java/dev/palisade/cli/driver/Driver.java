@@ -6,8 +6,11 @@ import dev.palisade.cli.bench.KeyFill;
 import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.bench.Workload;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Random;
@@ -58,14 +61,21 @@ public final class Driver {
   }
 
   /**
-   * The main method of a driver's process: waits until the system serves, runs the plan and ends
-   * the process.
+   * The main method of a driver's process: waits until the system serves, and runs the plan. Then
+   * it measures once more for each line {@code OPERATION IN-FLIGHT} of its input, and exits.
    *
    * @param connect makes the workload
    */
   public static void main(DriverPlan plan, Connect connect) {
     try (Workload workload = serving(connect)) {
-      run(plan, workload, System.out);
+      Driver driver = new Driver(plan, workload, System.out);
+      driver.run();
+      BufferedReader orders =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+        String[] words = order.split(" ", 2);
+        driver.measure(Operation.valueOf(words[0]), Integer.parseInt(words[1]));
+      }
     } catch (InterruptedException | TimeoutException | RuntimeException | IOException e) {
       String message = e.getMessage();
       System.err.println(message == null ? e.getClass().getSimpleName() : message);
@@ -89,13 +99,18 @@ public final class Driver {
       }
       warmUp(operation);
       for (int inFlight : plan.levels(operation)) {
-        LoadResult result = loop(operation, inFlight, plan.seconds());
-        out.println(Measurement.of(operation, result).json());
-        out.flush();
-        if (result.failed() > 0) {
-          System.err.println(operation + ", " + inFlight + " in flight: " + result.errors());
-        }
+        measure(operation, inFlight);
       }
+    }
+  }
+
+  private void measure(Operation operation, int inFlight)
+      throws InterruptedException, TimeoutException {
+    LoadResult result = loop(operation, inFlight, plan.seconds());
+    out.println(Measurement.of(operation, result).json());
+    out.flush();
+    if (result.failed() > 0) {
+      System.err.println(operation + ", " + inFlight + " in flight: " + result.errors());
     }
   }
 

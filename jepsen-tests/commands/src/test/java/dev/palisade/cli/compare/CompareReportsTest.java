@@ -31,7 +31,7 @@ class CompareReportsTest {
     assertThat(CompareMarkdown.of(comparison, "compare.svg"))
         .contains(
             "| cores | 2 |\n",
-            "in each of 3 rounds every one got fresh data, 100,000 keys of 128 bytes",
+            "for 3 rounds. Each began with fresh data, 100,000 keys of 128 bytes",
             "40 s of warm-up for puts and 5 s for other operations",
             "(compare.svg)",
             "| put | 64 | etcd | 10,000 | 9,000 to 11,000 | 15.00 | 30.00 | 30.00 | 3 |"
