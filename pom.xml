@@ -51,6 +51,7 @@
     <module>kvstore/client</module>
     <module>kvstore/client-micrometer</module>
     <module>kvstore/client-standalone</module>
+    <module>kvstore/recipes</module>
     <module>kvstore/bom</module>
     <module>kvstore/guards/jdbc</module>
     <module>kvstore/guards/kafka</module>
@@ -208,7 +209,13 @@
         <artifactId>opentelemetry-proto</artifactId>
         <version>1.11.0-alpha</version>
       </dependency>
-      <!-- Messages as JSON, for the console. -->
+      <!-- Parses the schedules of jobs. -->
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>9.2.1</version>
+      </dependency>
+      <!-- JSON, for the console and the keys of the recipes. -->
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
@@ -592,6 +599,11 @@
       <dependency>
         <groupId>dev.palisade</groupId>
         <artifactId>palisade-client-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-recipes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -35,6 +35,17 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- The tests of the recipes need real nodes, so they are here. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-recipes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Packed into this archive, below, so that an application's own versions never meet the
          server's. Only the build needs it. -->
     <dependency>

@@ -48,6 +48,11 @@
       </dependency>
       <dependency>
         <groupId>dev.palisade</groupId>
+        <artifactId>palisade-recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
         <artifactId>palisade-proto</artifactId>
         <version>${project.version}</version>
       </dependency>

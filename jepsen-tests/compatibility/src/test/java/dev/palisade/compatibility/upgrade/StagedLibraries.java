@@ -30,6 +30,7 @@ final class StagedLibraries {
           "kvstore/client-micrometer",
           "kvstore/client-standalone",
           "kvstore/processes",
+          "kvstore/recipes",
           "kvstore/guards/boot",
           "kvstore/guards/jdbc",
           "kvstore/guards/kafka",
