@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-recipes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-guard-spring</artifactId>
     </dependency>
     <!-- Without Micrometer, which only applications with metrics have. -->

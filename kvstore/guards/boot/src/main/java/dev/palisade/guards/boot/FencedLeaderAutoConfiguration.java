@@ -2,14 +2,15 @@ package dev.palisade.guards.boot;
 
 import dev.palisade.client.PalisadeClient;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * Carries out {@link FencedLeader}. It has no condition: without it, such a method would run on
- * every instance.
+ * Carries out {@link FencedLeader} and {@link FencedSchedule}. It has no condition: without it,
+ * such a method would run on every instance, or on none.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(PalisadeProperties.class)
@@ -21,11 +22,22 @@ public class FencedLeaderAutoConfiguration {
       ObjectProvider<PalisadeClient> client,
       ObjectProvider<PalisadeProperties> properties,
       Environment environment) {
-    boolean allowsUnguarded =
-        environment.getProperty(UnguardedMethods.PROPERTY, Boolean.class, false);
     return new FencedLeaders(
         client,
         () -> PalisadeAutoConfiguration.options(properties.getObject()),
-        new UnguardedMethods(allowsUnguarded));
+        new UnguardedMethods(allowsUnguarded(environment)));
+  }
+
+  /** Runs methods with {@link FencedSchedule}. */
+  @Bean
+  FencedSchedules palisadeFencedSchedules(
+      ConfigurableListableBeanFactory beans,
+      PalisadeProperties properties,
+      Environment environment) {
+    return new FencedSchedules(beans, properties, allowsUnguarded(environment));
+  }
+
+  private static boolean allowsUnguarded(Environment environment) {
+    return environment.getProperty(UnguardedMethods.PROPERTY, Boolean.class, false);
   }
 }

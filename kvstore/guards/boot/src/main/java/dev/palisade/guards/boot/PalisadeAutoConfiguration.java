@@ -6,6 +6,7 @@ import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.micrometer.PalisadeCallMetrics;
 import dev.palisade.client.micrometer.PalisadeClientMetrics;
 import dev.palisade.guards.spring.PalisadeLockRegistry;
+import dev.palisade.recipes.jobs.JobMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -105,6 +106,12 @@ public class PalisadeAutoConfiguration {
     @Bean
     PalisadeClientCustomizer palisadeCallMetricsCustomizer(PalisadeCallMetrics metrics) {
       return builder -> builder.onCalls(metrics);
+    }
+
+    /** The figures of the methods with {@link FencedSchedule}. */
+    @Bean
+    MeterBinder palisadeJobMetrics(FencedSchedules schedules) {
+      return registry -> schedules.onEachJob(job -> new JobMetrics(job).bindTo(registry));
     }
 
     /** Retries, sessions and circuits of the client. */
