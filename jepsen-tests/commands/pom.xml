@@ -87,7 +87,7 @@
             </goals>
             <configuration>
               <!-- All that the product lacks. -->
-              <includeArtifactIds>commons-io,h2,palisade-checker,palisade-guard-jdbc,palisade-guard-requests,palisade-harness,palisade-simulator</includeArtifactIds>
+              <includeArtifactIds>commons-io,cron-utils,h2,palisade-checker,palisade-guard-jdbc,palisade-guard-requests,palisade-harness,palisade-recipes,palisade-simulator</includeArtifactIds>
               <outputDirectory>${palisade.built}/lib/tools</outputDirectory>
               <outputProperty>tools.class.path</outputProperty>
               <prefix>.</prefix>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-recipes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-tls</artifactId>
     </dependency>
     <dependency>

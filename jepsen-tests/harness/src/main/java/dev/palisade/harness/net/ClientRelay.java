@@ -19,8 +19,7 @@ public final class ClientRelay implements AutoCloseable {
   public ClientRelay(Collection<Address> nodes) {
     Map<String, ConnectRelay.Carrier> targets = new TreeMap<>();
     nodes.forEach(
-        node ->
-            targets.put(node.toString(), dialler -> ProxyNet.carry(dialler, node.port(), state)));
+        node -> targets.put(node.toString(), dialler -> ProxyNet.carry(dialler, node, state)));
     relay = new ConnectRelay(ReplyLosingRelay.listen(), targets);
   }
 

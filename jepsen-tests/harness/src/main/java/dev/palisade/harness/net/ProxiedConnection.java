@@ -1,7 +1,6 @@
 package dev.palisade.harness.net;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
@@ -31,13 +30,13 @@ final class ProxiedConnection {
   }
 
   /** Dials the target once both directions let a handshake pass, then forwards data. */
-  void run(int port, LinkState there, LinkState back) {
+  void run(InetSocketAddress address, LinkState there, LinkState back) {
     try {
       there.awaitOpen();
       back.awaitOpen();
       dialler.setTcpNoDelay(true);
       target.setTcpNoDelay(true);
-      target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_MILLIS);
+      target.connect(address, CONNECT_MILLIS);
       connected = true;
     } catch (IOException refused) {
       reset();

@@ -1,6 +1,8 @@
 package dev.palisade.harness.net;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -45,7 +47,8 @@ final class Proxy {
   void carry(Socket dialler) {
     ProxiedConnection connection = new ProxiedConnection(dialler, connections::remove);
     connections.add(connection);
-    Thread.ofVirtual().name("carry").start(() -> connection.run(targetPort, there, back));
+    InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
+    Thread.ofVirtual().name("carry").start(() -> connection.run(target, there, back));
     if (socket.isClosed()) {
       connection.reset();
     }

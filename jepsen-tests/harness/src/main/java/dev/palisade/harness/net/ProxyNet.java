@@ -1,5 +1,6 @@
 package dev.palisade.harness.net;
 
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -83,7 +84,9 @@ public final class ProxyNet implements Net {
     // The console of a node is a client of all nodes, and clients are not impaired.
     clientPorts.forEach(
         (to, port) ->
-            targets.put(client(to).toString(), dialler -> carry(dialler, port, new LinkState())));
+            targets.put(
+                client(to).toString(),
+                dialler -> carry(dialler, new Address(LOOPBACK, port), new LinkState())));
     peerPorts.keySet().stream()
         .filter(to -> to != from)
         .flatMap(to -> proxiesOf(new Link(from, to)).stream())
@@ -92,9 +95,10 @@ public final class ProxyNet implements Net {
   }
 
   /** Carries a connection to a port of this machine; both directions have this state. */
-  static void carry(Socket dialler, int port, LinkState state) {
+  static void carry(Socket dialler, Address node, LinkState state) {
     ProxiedConnection connection = new ProxiedConnection(dialler, _ -> {});
-    Thread.ofVirtual().name("carry").start(() -> connection.run(port, state, state));
+    InetSocketAddress target = new InetSocketAddress(node.host(), node.port());
+    Thread.ofVirtual().name("carry").start(() -> connection.run(target, state, state));
   }
 
   @Override

@@ -24,6 +24,8 @@ public final class Workloads {
           new MembershipWorkload(),
           new OneNameWorkload(),
           CounterWorkload.LOCKED,
+          new ShardsWorkload(),
+          new SchedulesWorkload(),
           new ListAppendWorkload(),
           new KubernetesWorkload(),
           EtcdLockWorkload.LOCKS,
@@ -41,8 +43,8 @@ public final class Workloads {
   /**
    * Finds workloads by name, separated by commas; {@code all} for every one that neither fills the
    * disks, nor runs alone, nor needs etcd's API. It also lacks {@code list-append}, {@code
-   * locked-counter} and {@code one-name}, because callers have counted their workers and written
-   * their clients for the others.
+   * locked-counter}, {@code one-name} and those of the recipes, because callers have counted their
+   * workers and written their clients for the others.
    *
    * @throws IllegalArgumentException for an unknown or repeated name; lists the known ones
    */
@@ -53,6 +55,7 @@ public final class Workloads {
           .filter(each -> !(each instanceof EtcdApiWorkload))
           .filter(each -> !(each instanceof ListAppendWorkload || each instanceof OneNameWorkload))
           .filter(each -> !each.equals(CounterWorkload.LOCKED))
+          .filter(each -> !(each instanceof ShardsWorkload || each instanceof SchedulesWorkload))
           .toList();
     }
     List<Workload> named = new ArrayList<>();

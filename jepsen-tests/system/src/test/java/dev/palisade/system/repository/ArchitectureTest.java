@@ -72,6 +72,7 @@ class ArchitectureTest {
   private static final String CLIENT = "dev.palisade.client..";
   private static final String CLIENT_METRICS = "dev.palisade.client.micrometer";
   static final String ENGINE = "dev.palisade.client.internal.engine";
+  private static final String RECIPES = "dev.palisade.recipes..";
   private static final String SIMULATOR = "dev.palisade.sim..";
   private static final String CHECKER = "dev.palisade.checker..";
   private static final String HARNESS = "dev.palisade.harness..";
@@ -358,7 +359,7 @@ class ArchitectureTest {
   static final ArchRule fewRoomsKnowTheMetricsLibrary =
       noClasses()
           .that()
-          .resideOutsideOfPackages(ADMIN, CLIENT_METRICS, "dev.palisade.guards.boot")
+          .resideOutsideOfPackages(ADMIN, CLIENT_METRICS, RECIPES, "dev.palisade.guards.boot")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.micrometer..", "io.prometheus..");
@@ -378,7 +379,15 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule guardsImportTheTypesOfTheClient =
-      room("dev.palisade.guards..", "dev.palisade.client", CLIENT_METRICS, PROTO_KV);
+      room(
+          "dev.palisade.guards..",
+          "dev.palisade.client",
+          CLIENT_METRICS,
+          "dev.palisade.recipes.jobs",
+          PROTO_KV);
+
+  @ArchTest
+  static final ArchRule recipesImportThePublicClientAlone = room(RECIPES, "dev.palisade.client");
 
   @ArchTest
   static final ArchRule theSimulatorImportsThePureRooms =
@@ -414,6 +423,8 @@ class ArchitectureTest {
           HARNESS,
           CHECKER,
           "dev.palisade.client",
+          "dev.palisade.recipes.jobs",
+          "dev.palisade.recipes.shards",
           PROCESSES,
           TLS,
           TLS_ISSUE,

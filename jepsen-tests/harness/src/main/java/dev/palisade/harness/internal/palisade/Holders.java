@@ -84,7 +84,7 @@ final class Holders implements ClientFactory {
   }
 
   /** On Linux {@link System#nanoTime} is the monotonic clock of the machine. */
-  private static boolean isOneClockForAll() {
+  static boolean isOneClockForAll() {
     return System.getProperty("os.name", "").toLowerCase(Locale.ROOT).contains("linux");
   }
 }

@@ -41,6 +41,7 @@ public final class PalisadeClients {
       case "set" -> noting(cluster, (client, _) -> new SetClient(client));
       case "full-disk" -> noting(cluster, (client, _) -> new FullDiskClient(client));
       case "ordinary-life" -> Optional.of(new Population(cluster, endpoints(cluster)));
+      case "shards", "schedules" -> Optional.of(new RecipeClients(cluster, workload));
       case "append" -> noting(cluster, (client, _) -> new AppendClient(client));
       case "list-append" -> Optional.of(worker -> lists(cluster, worker));
       case "revisions" -> noting(cluster, (client, _) -> new RevisionsClient(client));
@@ -95,7 +96,7 @@ public final class PalisadeClients {
     return new CounterClient(client, relay, locks);
   }
 
-  private static List<String> endpoints(Cluster cluster) {
+  static List<String> endpoints(Cluster cluster) {
     return cluster.nodes().stream().map(node -> cluster.clientAddress(node).toString()).toList();
   }
 
