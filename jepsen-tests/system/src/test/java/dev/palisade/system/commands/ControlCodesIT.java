@@ -24,10 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** No command lets a text of a user steer the terminal, or forge a line of the output. */
 @Timeout(600)
 @Tag("long")
+@Isolated("runs palisade lock in this JVM")
 class ControlCodesIT {
   /** A colour, its form in one character, a delete, a change of direction, and a line break. */
   private static final String TEXT = "a\u001b[31m\u009b\u007f\u202e\r\nforged";

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Leases, locks and elections against one cluster; each test uses names of its own. */
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ResourceLock(ProcessCluster.SHARED)
 @Tag("long")
+@Isolated("runs palisade lock in this JVM")
 class HoldingCommandsIT {
   @TempDir private Path folder = Path.of("");
   private final ProcessCluster nodes;
