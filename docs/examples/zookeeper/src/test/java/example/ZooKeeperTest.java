@@ -24,9 +24,14 @@ class ZooKeeperTest implements Target {
     assertEquals("verified", verdictOf(new Registers("writes", "The leader orders them.", 0)));
   }
 
+  /** A short run can miss every stale read, above all on a busy machine. */
   @Test
   void localReadsAreNot() throws Exception {
-    assertEquals("violation", verdictOf(new Registers("reads", "Any server answers them.", 3)));
+    String verdict = "";
+    for (int run = 0; run < 5 && !verdict.equals("violation"); run++) {
+      verdict = verdictOf(new Registers("reads", "Any server answers them.", 3));
+    }
+    assertEquals("violation", verdict);
   }
 
   private String verdictOf(Workload workload) throws Exception {

@@ -37,9 +37,10 @@ class ZooKeeperExampleIT {
     assertThat(runOf("reads", folder).resolve("report.html")).content().contains("failure-1.html");
   }
 
+  /** The last one; their folders are named by time. */
   private static Path runOf(String workload, Path folder) throws IOException {
     try (Stream<Path> runs = Files.list(folder.resolve("target/store").resolve(workload))) {
-      return runs.findFirst().orElseThrow();
+      return runs.max(Path::compareTo).orElseThrow();
     }
   }
 }
