@@ -22,9 +22,12 @@ class ReadmeIT {
   @Test
   void itShowsTheFilesThatItRuns() throws IOException {
     assertThat(blocks("java"))
-        .containsExactly(
+        .startsWith(
             Files.readString(CHECKOUT.resolve("docs/examples/java/Greeting.java")),
-            Files.readString(CHECKOUT.resolve("docs/examples/java/LateWrite.java")));
+            Files.readString(CHECKOUT.resolve("docs/examples/java/LateWrite.java")))
+        .hasSize(3);
+    assertThat(Files.readString(CHECKOUT.resolve("docs/examples/java/ShardWorker.java")))
+        .contains(blocks("java").getLast().indent(4));
   }
 
   @Test

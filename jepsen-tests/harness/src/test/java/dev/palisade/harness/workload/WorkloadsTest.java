@@ -134,6 +134,44 @@ class WorkloadsTest {
         .containsExactly(Outcome.VERIFIED, Outcome.UNDECIDED);
   }
 
+  @Test
+  void aShardWithTwoOwnersOrALostCheckpointIsAViolation() throws Exception {
+    String right =
+        """
+        {"process":0,"type":"invoke","f":"poll","value":null}
+        {"process":0,"type":"ok","f":"poll","value":[["took",0,10,0],["held",0,10,500],["wrote",0,10,19],["saved",0,10,1]]}
+        {"process":1,"type":"invoke","f":"poll","value":null}
+        {"process":1,"type":"ok","f":"poll","value":[["took",0,20,1],["held",0,20,600]]}
+        """;
+    assertThat(judge(new ShardsWorkload(), right).getFirst().outcome()).isEqualTo(Outcome.VERIFIED);
+    assertViolation(new ShardsWorkload(), right.replace("20,1]", "20,0]"), "began at checkpoint 0");
+    assertViolation(new ShardsWorkload(), right.replace("19]", "21]"), "write at revision 21");
+    assertViolation(new ShardsWorkload(), right.replace("500]", "601]"), "at the same time");
+  }
+
+  @Test
+  void aDueTimeWithoutExactlyOneRecordIsAViolation() throws Exception {
+    String right =
+        """
+        {"process":0,"type":"invoke","f":"final","value":null}
+        {"process":0,"type":"ok","f":"final","value":[["effect",5,6,70,1,5],\
+        ["done",5,6,70,1,5],["skipped",6,9,71,1,9],["failed",9,10,72,1,9]]}
+        """;
+    Workload workload = new SchedulesWorkload();
+    assertThat(judge(workload, right).getFirst().outcome()).isEqualTo(Outcome.VERIFIED);
+    assertViolation(workload, right.replace("6,9,71", "6,8,71"), "that of second 8 belongs");
+    assertViolation(workload, right.replace("72,1,9", "72,2,9"), "written 2 times");
+    assertViolation(workload, right.replace("72,1,9", "72,1,8"), "covers the future");
+    assertViolation(workload, right.replace("effect\",5,6,70", "effect\",5,6,69"), "wrote at [69]");
+    assertViolation(workload, right.replace("effect\",5", "effect\",7"), "7 has writes");
+  }
+
+  private void assertViolation(Workload workload, String history, String words) throws IOException {
+    CheckResult result = judge(workload, history).getFirst();
+    assertThat(result.outcome()).isEqualTo(Outcome.VIOLATION);
+    assertThat(result.summary()).contains(words);
+  }
+
   private List<Outcome> ofFullDisk(String history) throws Exception {
     return judge(new FullDiskWorkload(), history).stream().map(CheckResult::outcome).toList();
   }
@@ -149,6 +187,8 @@ class WorkloadsTest {
         .containsExactly(
             new OneNameWorkload(),
             CounterWorkload.LOCKED,
+            new ShardsWorkload(),
+            new SchedulesWorkload(),
             new ListAppendWorkload(),
             new KubernetesWorkload(),
             EtcdLockWorkload.LOCKS,

@@ -3,6 +3,7 @@ package dev.palisade.harness.internal.palisade;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.harness.client.Client;
 import dev.palisade.harness.client.ClientFactory;
@@ -56,6 +57,14 @@ final class RecipeClients implements ClientFactory {
 
     @Override
     public Completion invoke(Operation operation) throws InterruptedException {
+      try {
+        return run(operation);
+      } catch (PalisadeException failure) { // No call of this client changes the recipe's keys.
+        return Completion.fail(operation.value(), failure.getClass().getSimpleName());
+      }
+    }
+
+    private Completion run(Operation operation) throws InterruptedException {
       RecipeProcess own =
           processes.computeIfAbsent(worker, _ -> new RecipeProcess(cluster, workload, worker));
       Thread.sleep(POLL_MILLIS);
