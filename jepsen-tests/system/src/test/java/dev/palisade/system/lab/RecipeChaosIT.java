@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 @Tag("slow")
 class RecipeChaosIT {
-  private static final int MOST_SECONDS = 180;
+  private static final int MAX_SECONDS = 180;
 
   @TempDir private Path folder = Path.of("");
 
@@ -41,7 +41,7 @@ class RecipeChaosIT {
                 "--nemesis=none",
                 "--seconds=" + seconds,
                 "--seed=1");
-    if (run.exitCode() == ExitCode.UNDECIDED && seconds < MOST_SECONDS) {
+    if (run.exitCode() == ExitCode.UNDECIDED && seconds < MAX_SECONDS) {
       assertVerified(workload, 3 * seconds);
     } else {
       assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(ExitCode.OK);

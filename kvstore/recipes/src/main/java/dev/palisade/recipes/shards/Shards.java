@@ -44,7 +44,7 @@ public final class Shards {
     return new ShardGroup(client, keys, options, listener, threadEach).start();
   }
 
-  /** The same with callbacks, which need no thread for each shard. */
+  /** Joins a group with a listener, which needs no thread for each shard. */
   public static ShardGroup join(
       PalisadeClient client, String group, ShardOptions options, ShardListener listener) {
     Objects.requireNonNull(listener, "listener");
